@@ -4,9 +4,9 @@
 #include <limits.h>
 
 #include "tester/cluster/harness/chance.h"
-#include "tester/cluster/harness/clients/ctrler_history.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/layout.h"
+#include "tester/cluster/harness/clients/reconfigure.h"
 #include "tester/cluster/harness/clients/workload.h"
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/groups.h"

@@ -7,6 +7,7 @@
 #include "tester/cluster/harness/clients/locks.h"
 #include "tester/cluster/harness/clients/versions.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/labs/background.h"
 #include "tester/labs/kv_memory.h"
 #include "tester/labs/registry.h"
@@ -109,10 +110,13 @@ struct contest {
 static void work_inside(struct cluster *c, struct client *client)
 {
     struct versioned found = get_versioned(c, client, "l0");
-    REQUIRE(c, found.value.size == 0, "a get returns what was put",
+    if (found.value.size > 0) {
+        cluster_blame(
+            HERE(c), ROLE_KVSRV1, "a get returns what was put",
             "each holder of the lock leaves key \"l0\" empty, but the next one "
             "finds %zu bytes",
             found.value.size);
+    }
     put_versioned(c, client, "l0", "inside", found.version);
     sleep_ms(INSIDE_MS);
     put_versioned(c, client, "l0", "", found.version + 1);

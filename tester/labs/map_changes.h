@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_MAP_CHANGES_H
 #define TESTER_LABS_MAP_CHANGES_H
 
-#include "tester/cluster/harness/clients/ctrler_history.h"
+#include "tester/cluster/harness/clients/reconfigure.h"
 
 /* Of these gids, let some join or leave in one call. `kept` groups remain.
  * *joined has a bit for each of them, and is updated. */

@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "tester/cluster/harness/clients/ctrler_history.h"
 #include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/clients/reconfigure.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/labs/deployment.h"

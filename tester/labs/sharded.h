@@ -3,7 +3,7 @@
 #ifndef TESTER_LABS_SHARDED_H
 #define TESTER_LABS_SHARDED_H
 
-#include "tester/cluster/harness/clients/ctrler_history.h"
+#include "tester/cluster/harness/clients/reconfigure.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/labs/registry.h"

@@ -10,7 +10,9 @@
  *
  * They are weak, because a program that contains a Raft of its own, like the
  * unit tests, must use that. */
+#include "sim/detector.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/oracle/oracle.h"
 
@@ -44,6 +46,11 @@ static struct oracle_call call_begins(const struct server *server)
     return call;
 }
 
+static void enter_raft(const struct server *server)
+{
+    race_enter_layer(lower_lab_of(server->lab, ROLE_RAFT));
+}
+
 INTERPOSED struct raft *raft_make(const struct raft_config *config)
 {
     struct server *server = here("raft_make");
@@ -53,7 +60,9 @@ INTERPOSED struct raft *raft_make(const struct raft_config *config)
     }
     struct event_call event = {.function = "raft_make", .client = -1};
     tell_call(server->index, &event);
+    enter_raft(server);
     struct raft *raft = impl_make(&server->impl, config);
+    race_leave_layer();
     tell_return(server->index, &event);
     server->raft = raft;
     return raft;
@@ -69,7 +78,9 @@ INTERPOSED struct raft_start raft_start(struct raft *rf, struct bytes command)
         .function = "raft_start", .client = -1, .value = command};
     tell_call(server->index, &event);
     struct oracle_call call = call_begins(server);
+    enter_raft(server);
     struct raft_start result = impl_start(&server->impl, rf, command);
+    race_leave_layer();
     tell_started(server->index, &event, result);
     sim_enter(&mutex);
     oracle_saw_start(server->group->oracle, &call, result);
@@ -84,7 +95,9 @@ INTERPOSED struct raft_state raft_get_state(struct raft *rf)
     struct event_call event = {.function = "raft_get_state", .client = -1};
     tell_call(server->index, &event);
     struct oracle_call call = call_begins(server);
+    enter_raft(server);
     struct raft_state result = impl_get_state(&server->impl, rf);
+    race_leave_layer();
     tell_got_state(server->index, &event, result);
     sim_enter(&mutex);
     oracle_saw_state(server->group->oracle, &call, result);
@@ -104,12 +117,15 @@ INTERPOSED void raft_snapshot(struct raft *rf, uint64_t index,
                                .index = index,
                                .value = snapshot};
     tell_call(server->index, &event);
+    enter_raft(server);
     server->impl.snapshot(rf, index, snapshot);
+    race_leave_layer();
     event.value = (struct bytes){NULL, 0};
     tell_return(server->index, &event);
 }
 
-/* This shows the oracles nothing, so it need not pass the door. */
+/* This shows the oracles nothing, so it need not pass the door. A race with it
+ * may be the fault of a service that calls it too early. */
 INTERPOSED void raft_kill(struct raft *rf)
 {
     here("raft_kill")->impl.kill(rf);

@@ -5,8 +5,8 @@
 #include <stdio.h>
 
 #include "base/assert.h"
-#include "tester/cluster/harness/clients/ctrler_history.h"
 #include "tester/cluster/harness/clients/history.h"
+#include "tester/cluster/harness/clients/reconfigure.h"
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/partition.h"

@@ -19,6 +19,7 @@ struct client {
     uint64_t id;       /* of its clerk and its locks */
     const char *calls; /* the function that has not returned; NULL: none */
     sim_ns called_at;
+    bool is_spared;   /* its ends are: labrpc_spare() */
     bool is_cut_off;  /* from all servers */
     bool is_replaced; /* a controller that was so when another one recovered */
     const struct service_impl *impl;
@@ -51,6 +52,13 @@ struct clients {
     struct fault *faults;
     size_t fault_count;
 };
+
+/* The role that answers gets and puts in this test. A lock has none of its own.
+ */
+static inline enum role clients_store_role(const struct lab *lab)
+{
+    return lab->test->service == ROLE_LOCK ? ROLE_KVSRV1 : lab->test->service;
+}
 
 /* Wait for run(argument) on a thread of the clerks' node, where it calls the
  * client's function in this slot (impl.h). */

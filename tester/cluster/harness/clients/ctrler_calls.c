@@ -7,6 +7,7 @@
 
 #include "tester/cluster/harness/clients/operation.h"
 #include "tester/cluster/harness/groups.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/cluster/harness/observe.h"
 
 static const size_t slots[] = {
@@ -95,16 +96,17 @@ static void take_group(struct cluster *c, struct shard_map *map,
                        const struct replica_group *group)
 {
     if (group->gid <= 0 || map_has(map, group->gid)) {
-        cluster_fail(c, "a configuration is well-formed",
-                     "configuration %d lists group %d%s", map->number,
-                     group->gid, group->gid > 0 ? " twice" : "");
+        cluster_blame(c, ROLE_CTRLER, "a configuration is well-formed",
+                      "configuration %d lists group %d%s", map->number,
+                      group->gid, group->gid > 0 ? " twice" : "");
+        return;
     }
     struct replica_group joined = group_named(c, group->gid);
     if (!record_equal(&record_replica_group, group, &joined)) {
-        cluster_fail(c, "a configuration is well-formed",
-                     "configuration %d has the group %.200s, not %s",
-                     map->number, record_print(&record_replica_group, group),
-                     record_print(&record_replica_group, &joined));
+        cluster_blame(c, ROLE_CTRLER, "a configuration is well-formed",
+                      "configuration %d has the group %.200s, not %s",
+                      map->number, record_print(&record_replica_group, group),
+                      record_print(&record_replica_group, &joined));
     }
     FREE(replica_group, &joined);
     int at = map->count++;
@@ -136,11 +138,15 @@ static struct shard_map take_map(struct cluster *c, struct returned packed)
         if (map.count > 0 ? !map_has(&map, gid) : gid != 0) {
             cluster_fail(c, "a configuration is well-formed",
                          "configuration %d gives shard %d to group %d, which "
-                         "%s\nits groups are: %s",
+                         "%s\nits groups are: %s%s",
                          map.number, i, gid,
                          gid == 0 ? "stands for no owner"
                                   : "has left or never joined",
-                         numbers_text(map.gids, map.count).text);
+                         numbers_text(map.gids, map.count).text,
+                         lower_lab_of(c->lab, ROLE_CTRLER)
+                             ? "\nno service can answer for that shard, so "
+                               "repair lab shardctrler first"
+                             : "");
         }
     }
     FREE(configuration, &config);

@@ -6,8 +6,7 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/clients/clients_state.h"
-#include "tester/cluster/harness/clients/ownership.h"
-#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/cluster/oracle/oracle.h"
 
 enum { CHANGES_MAX = 1000 }; /* as many as a scenario has steps */
@@ -199,30 +198,31 @@ static const struct map_call *place(struct cluster *c,
                  groups_only_in(before, after).text, map_moves(before, after));
 }
 
-static void check_step(struct cluster *c, const struct shard_map *before,
-                       const struct shard_map *after)
+void cluster_check_balance(struct cluster *c, const struct shard_map *before,
+                           const struct map_call *call,
+                           const struct shard_map *after)
 {
-    const struct map_call *call = place(c, before, after);
     struct map_text given = numbers_text(call->numbers, call->count);
     if (call->op == MAP_MOVE) {
         return;
     }
     if (!map_is_balanced(after)) {
-        cluster_fail(c, "shards are balanced",
-                     "after %s(%s) a group has at least two more shards than "
-                     "another\nin configuration %s, that call moved %d of the "
-                     "shards, but balancing them needs %d moves",
-                     ctrler_function(call->op), given.text,
-                     map_text(after).text, map_moves(before, after),
-                     map_fewest_moves(before, after));
+        cluster_blame(c, ROLE_CTRLER, "shards are balanced",
+                      "after %s(%s) a group has at least two more shards than "
+                      "another\nin configuration %s, that call moved %d of the "
+                      "shards, but balancing them needs %d moves",
+                      ctrler_function(call->op), given.text,
+                      map_text(after).text, map_moves(before, after),
+                      map_fewest_moves(before, after));
     }
     if (map_moves(before, after) > map_fewest_moves(before, after)) {
-        cluster_fail(c, "the fewest shards move",
-                     "%s(%s) moved %d shards where %d are enough\nit went from "
-                     "configuration %s to %s",
-                     ctrler_function(call->op), given.text,
-                     map_moves(before, after), map_fewest_moves(before, after),
-                     map_text(before).text, map_text(after).text);
+        cluster_blame(
+            c, ROLE_CTRLER, "the fewest shards move",
+            "%s(%s) moved %d shards where %d are enough\nit went from "
+            "configuration %s to %s",
+            ctrler_function(call->op), given.text, map_moves(before, after),
+            map_fewest_moves(before, after), map_text(before).text,
+            map_text(after).text);
     }
 }
 
@@ -235,19 +235,9 @@ struct shard_map cluster_check_maps(struct cluster *c, struct client *client)
         if (history.maps[number].number != number) {
             cluster_map_query(c, client, number);
         }
-        check_step(c, &history.maps[number - 1], &history.maps[number]);
+        const struct shard_map *after = &history.maps[number],
+                               *before = after - 1;
+        cluster_check_balance(c, before, place(c, before, after), after);
     }
     return latest;
-}
-
-struct shard_map cluster_reconfigure(struct cluster *c, struct client *client,
-                                     struct map_call call)
-{
-    announce_change(c);
-    cluster_map_change(c, client, call);
-    struct shard_map map = cluster_check_maps(c, client);
-    if (c->lab->test->groups) {
-        announce_config(c, map.number, map.owners);
-    }
-    return map;
 }

@@ -29,11 +29,10 @@ struct shard_map cluster_map_query(struct cluster *c, struct client *client,
 #define check_maps(c, client) cluster_check_maps(HERE(c), (client))
 struct shard_map cluster_check_maps(struct cluster *c, struct client *client);
 
-/* A change and check_maps(); with a sharded service, announced (ownership.h).
- * One at a time. */
-#define reconfigure(c, client, ...)                                            \
-    cluster_reconfigure(HERE(c), (client), MAP_CALL(__VA_ARGS__))
-struct shard_map cluster_reconfigure(struct cluster *c, struct client *client,
-                                     struct map_call call);
+/* Blame the controller unless a join or leave has balanced the shards with the
+ * fewest moves (D2). It does not wait. */
+void cluster_check_balance(struct cluster *c, const struct shard_map *before,
+                           const struct map_call *call,
+                           const struct shard_map *after);
 
 #endif

@@ -10,6 +10,7 @@
 #include "lincheck/explain.h"
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/util/append.h"
 #include "tester/util/text.h"
 
@@ -172,7 +173,12 @@ void cluster_check_linearizable(struct cluster *c)
     }
     history_decide(c, c->lab->clients->history, &result);
     if (result.verdict == LIN_NOT_LINEARIZABLE) {
-        fail(c, &result);
+        const char *lower = lower_lab_of(c->lab, clients_store_role(c->lab));
+        if (!lower) {
+            fail(c, &result);
+        }
+        lower_lab_warn(c->lab, lower, "linearizability",
+                       "the test's own gets and puts fit no order");
     }
     lin_result_release(&result);
     c->lab->clients->checked = c->lab->clients->stamp;

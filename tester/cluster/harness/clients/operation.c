@@ -9,6 +9,7 @@
 #include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/clients/ownership.h"
 #include "tester/cluster/harness/clients/versions.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/server_calls.h"
 #include "tester/util/quoted.h"
@@ -52,11 +53,11 @@ static void require_status(struct cluster *c, const struct operation *op)
                         ? op->version > 0
                         : (unsigned)op->status <= KV_MAYBE;
     if (op->client->impl->versioned_get && !possible) {
-        cluster_fail(c, "status and version",
-                     "%s of key %s returned %s %s version %" PRIu64,
-                     function_of(op), quoted(op->key, QUOTED_LONG).text,
-                     status_name(op->status), reads ? "and" : "for",
-                     op->version);
+        cluster_blame(c, clients_store_role(c->lab), "status and version",
+                      "%s of key %s returned %s %s version %" PRIu64,
+                      function_of(op), quoted(op->key, QUOTED_LONG).text,
+                      status_name(op->status), reads ? "and" : "for",
+                      op->version);
     }
 }
 
@@ -72,10 +73,10 @@ static void require_doubt(struct cluster *c, const struct operation *op)
         requests += stores ? client_requests(op->client, i) : 0;
     }
     if (requests < 2) {
-        cluster_fail(c, "status and version",
-                     "%s of key %s returned KV_MAYBE, but its clerk has never "
-                     "resent a request",
-                     function_of(op), quoted(op->key, QUOTED_LONG).text);
+        cluster_blame(c, clients_store_role(c->lab), "status and version",
+                      "%s of key %s returned KV_MAYBE, but its clerk has never "
+                      "resent a request",
+                      function_of(op), quoted(op->key, QUOTED_LONG).text);
     }
 }
 

@@ -18,6 +18,11 @@ bool map_has(const struct shard_map *map, int gid)
     return occurrences(map->gids, map->count, gid) > 0;
 }
 
+int map_load(const struct shard_map *map, int gid)
+{
+    return occurrences(map->owners, SHARD_COUNT, gid);
+}
+
 /* Has `large` the groups of `small`, these others, and no more? */
 static bool has_more(const struct shard_map *large,
                      const struct shard_map *small, const int *gids, int count)
@@ -55,7 +60,7 @@ bool map_follows(const struct shard_map *before, const struct map_call *change,
 bool map_is_balanced(const struct shard_map *map)
 {
     for (int i = 0; i < map->count; i++) {
-        int load = occurrences(map->owners, SHARD_COUNT, map->gids[i]);
+        int load = map_load(map, map->gids[i]);
         int share = SHARD_COUNT / map->count;
         if (load != share && load != share + 1) {
             return false;
@@ -80,7 +85,7 @@ int map_fewest_moves(const struct shard_map *before,
 {
     int kept = 0, larger = 0;
     for (int i = 0; i < after->count; i++) {
-        int load = occurrences(before->owners, SHARD_COUNT, after->gids[i]);
+        int load = map_load(before, after->gids[i]);
         int share = SHARD_COUNT / after->count;
         kept += load < share ? load : share;
         larger += load > share && larger < SHARD_COUNT % after->count;

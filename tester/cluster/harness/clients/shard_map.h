@@ -37,6 +37,7 @@ static inline char shard_letter(int number)
 }
 
 bool map_has(const struct shard_map *map, int gid);
+int map_load(const struct shard_map *map, int gid); /* its number of shards */
 bool map_equal(const struct shard_map *a, const struct shard_map *b);
 
 /* Can this change have made `after` of `before`, balance apart? */

@@ -43,12 +43,21 @@ void effort_add(const struct lab *lab, char *text, size_t size)
 {
     const struct lab_stats *stats = &lab->verdict->stats;
     struct effort effort = effort_of(lab);
-    struct rlimit limit = {0, 0}; /* what it has used up */
+    struct rusage usage;
     size_t used = strlen(text);
     text += used;
     size -= used;
-    getrlimit(RLIMIT_CPU, &limit);
-    uint64_t most = limit.rlim_cur * 1000000000 / 8; /* to be worth a word */
+    if (getrusage(RUSAGE_SELF, &usage) != 0) {
+        return;
+    }
+    uint64_t cpu_us =
+        (uint64_t)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000000 +
+        (uint64_t)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
+    if (cpu_us < 500000) {
+        return; /* its test has spent the time on other seeds */
+    }
+
+    uint64_t most = cpu_us * 1000 / 8; /* to be worth a word */
     most = effort.saving_ns > most ? effort.saving_ns : most;
     most = effort.calling_ns > most ? effort.calling_ns : most;
     most = effort.stepping_ns > most ? effort.stepping_ns : most;
@@ -57,6 +66,9 @@ void effort_add(const struct lab *lab, char *text, size_t size)
                  "\n%.1f GB went through persister_save_state; see "
                  "persister_save_end, which saves only what is new",
                  (double)effort.saved_bytes / 1e9);
+    } else if (most == effort.calling_ns && lab->test->service) {
+        snprintf(text, size, "\nservers and clerks made %" PRIu64 " calls",
+                 stats->rpcs);
     } else if (most == effort.calling_ns) {
         snprintf(text, size,
                  "\nthe servers made %" PRIu64 " calls with %.1f GB; are "

@@ -149,12 +149,16 @@ static char *cause_of(const struct verdict *verdict, const struct rule *rule)
         place = line;
     } else if (role == SIM_LEFT_LOCKED) {
         place = sites->at[0].first;
+    } else if (role == SIM_STARTED) {
+        link = ", with threads piling up from ";
+        place = sites->at[0].first;
     } else if (role == SIM_ALLOCATED &&
                strcmp(rule->name, "heap overflow") == 0) {
         link = " of a block from ";
         place = sites->at[0].first;
     } else if (verdict->kind == VERDICT_FAIL ||
-               verdict->kind == VERDICT_TIMEOUT) {
+               verdict->kind == VERDICT_TIMEOUT ||
+               verdict->kind == VERDICT_NOT_JUDGED) {
         place = ""; /* at a time limit, any thread may be running */
     }
     snprintf(text, sizeof(text), "%s%s%s (%s)", rule->name,

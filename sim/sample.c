@@ -12,13 +12,18 @@
  * advance, in proportion to how many each thread has left by the counts of a
  * trial run; the others stop before theirs. With exact counts all orders of
  * these steps are equally likely. A thread that waits loses its turn, so the
- * policy holds up nothing but threads that could have run in either order. */
+ * policy holds up nothing but threads that could have run in either order.
+ *
+ * Both choose among the CANDIDATES threads that have been ready longest, so
+ * that a step stays cheap where thousands are ready. */
 #include "sim/sample.h"
 
 #include "base/assert.h"
 #include "base/random.h"
 #include "sim/profile.h"
 #include "sim/threads.h"
+
+enum { CANDIDATES = 32 };
 
 static struct sample {
     struct random_stream random;
@@ -30,6 +35,12 @@ static struct sample {
 static uint64_t draw(void)
 {
     return random_at(sample.random.key, sample.random.count++);
+}
+
+/* Step through the candidates: *seen begins at 0. NULL: there are no more. */
+static struct thread *next_candidate(const struct thread *thread, int *seen)
+{
+    return ++*seen < CANDIDATES ? threads_at(thread->next) : NULL;
 }
 
 void sample_begin(struct sim_profile *profile)
@@ -67,9 +78,10 @@ static void draw_turn(const struct sim_queue *ready)
         return;
     }
     uint64_t sum = 0;
+    int seen = 0;
     sample.turn = 0;
     for (struct thread *t = threads_at(ready->first); t;
-         t = threads_at(t->next)) {
+         t = next_candidate(t, &seen)) {
         uint64_t weight = weight_of(t);
         sum += weight;
         if (weight > 0 && random_below(draw(), sum) < weight) {
@@ -118,17 +130,20 @@ void sample_created(struct thread *thread)
 struct thread *sample_choose(const struct sim_queue *ready)
 {
     struct thread *best = NULL;
+    int seen = 0;
     if (sched.policy == SIM_SURW) {
         draw_turn(ready);
     }
     for (struct thread *t = threads_at(ready->first); t;
-         t = threads_at(t->next)) {
+         t = next_candidate(t, &seen)) {
         if ((!is_interesting(t) || t->id == sample.turn) &&
             (!best || t->priority < best->priority)) {
             best = t;
         }
     }
-    LAB_ASSERT(best != NULL); /* if all are interesting, one has the turn */
+    /* If all are interesting, a ready thread has the turn. */
+    best = best ? best : threads_find(sample.turn);
+    LAB_ASSERT(best != NULL);
     return best;
 }
 
@@ -145,8 +160,9 @@ void sample_taken(struct thread *thread, const struct sim_queue *others)
         thread->left -= thread->left > 0;
         sample.turn = 0;
     }
+    int seen = 0;
     for (struct thread *t = threads_at(others->first); t;
-         t = threads_at(t->next)) {
+         t = next_candidate(t, &seen)) {
         if (t->pending.object == step->object &&
             !(t->pending.reads && step->reads)) {
             t->priority = draw();

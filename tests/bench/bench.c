@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/sim.h"
 #include "tests/bench/bench_raftcore.h"
 
 /* Instructions per operation, from an earlier run under callgrind; or NULL. */
@@ -140,6 +141,29 @@ static int put_sim_scale(json_t *figures)
     return 0;
 }
 
+/* The policies of a grade; stall-long schedules as stall does. */
+static int put_crowd(json_t *figures)
+{
+    static const struct {
+        const char *name;
+        enum sim_policy policy;
+    } policies[] = {{"random", SIM_RANDOM},
+                    {"stall", SIM_STALL},
+                    {"pct", SIM_PCT},
+                    {"pos", SIM_POS}};
+
+    for (int calls = 1; calls >= 0; calls--) {
+        for (size_t i = 0; i < sizeof(policies) / sizeof(policies[0]); i++) {
+            char key[64];
+            snprintf(key, sizeof(key), "crowd.%s_%s_ratio",
+                     calls ? "calls" : "sleeps", policies[i].name);
+            put(figures, key, bench_crowd_ratio(policies[i].policy, calls), "x",
+                3);
+        }
+    }
+    return 0;
+}
+
 static int put_kv(json_t *figures)
 {
     struct bench_kv kv = bench_kv();
@@ -251,6 +275,7 @@ static const struct {
     {"kv", put_kv, false},
     {"sim", put_sim, true},
     {"sim", put_sim_scale, false},
+    {"crowd", put_crowd, false},
     {"lincheck", put_lincheck_operation, true},
     {"lincheck", put_lincheck, false},
     {"elle", put_elle, false},

@@ -4,6 +4,7 @@
 #ifndef TESTS_BENCH_BENCH_H
 #define TESTS_BENCH_BENCH_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -68,6 +69,10 @@ double bench_switch(void);      /* fiber_switch() */
 double bench_step(void);        /* scheduling step that switches threads */
 double bench_lock(void);        /* mutex lock and unlock */
 double bench_sleep(void);       /* nanosleep(), wake-up included */
+
+/* bench_crowd.c: CPU of a step among 5,000 threads of one server, over that
+ * among 50, under an enum sim_policy. They repeat a call, or a sleep. */
+double bench_crowd_ratio(int policy, bool calls);
 
 /* bench_cluster.c */
 /* CPU of a scheduling step with so many servers of 10 threads, over 3. */

@@ -35,6 +35,9 @@ struct suite_style {
     void (*heading)(struct suite *suite);
     /* The last run of a test has ended; called in the order of the tests. */
     void (*test_ended)(struct suite *suite, const struct tally *result);
+    /* A signal has ended the runs of the first unfinished test. The tally holds
+     * only the run that was stopped (stopped_run.h). */
+    void (*test_stopped)(struct suite *suite, const struct tally *result);
     /* After all runs, before the last line. */
     void (*all_ended)(struct suite *suite);
     /* After that line. */
@@ -58,10 +61,11 @@ struct suite {
     size_t next_test;     /* the first whose end has not been shown */
     struct fingerprint *first; /* --verify: of the fresh process, by job */
     uint64_t verified;         /* the number of them that are known */
-    size_t rows_kept;   /* above the closing failure, to stay on the screen */
-    bool explained;     /* a failure has got its story */
-    bool has_variables; /* a failure has been shown with them */
-    bool live;          /* one run with --log: print its output as it arrives */
+    size_t rows_kept;     /* above the closing failure, to stay on the screen */
+    bool explained;       /* a failure has got its story */
+    bool has_stopped_run; /* test_stopped() has been called */
+    bool has_variables;   /* a failure has been shown with them */
+    bool live; /* one run with --log: print its output as it arrives */
 };
 
 /* Execute a command, from the names on the command line to the exit status. */

@@ -88,6 +88,11 @@ struct runner_options {
     /* A flag that a signal handler may set: stop as if done had returned false,
      * within 0.1 s. May be NULL. */
     const volatile sig_atomic_t *stop;
+    /* If that flag ends the runs, the earliest one first describes its threads,
+     * as at its limit of CPU time. This gets its verdict in place of done(),
+     * unless it has ended in another way. May be NULL. */
+    void (*stopped)(const struct runner_job *job, const struct verdict *verdict,
+                    void *context);
 };
 
 /* Run all jobs and wait for them; with options->make, jobs is NULL. The context

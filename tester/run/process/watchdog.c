@@ -189,3 +189,31 @@ void watchdog_ended(const struct runner_options *options, struct slot *slot,
         slot->stop = RUNNER_STOP_CPU;
     }
 }
+
+struct slot *watchdog_interrupt_first(struct slot *slots, size_t count)
+{
+    enum { LOOKS = 1000, LOOK_US = 10000 };
+    struct slot *first = NULL;
+    for (struct slot *slot = slots; slot < slots + count; slot++) {
+        if (slot->pid != 0 && !slot->idle &&
+            (!first || (slot->number & ~RUNNER_SHORT_STALLS) <
+                           (first->number & ~RUNNER_SHORT_STALLS))) {
+            first = slot;
+        }
+    }
+    if (!first || kill(first->pid, SIGXCPU) != 0) {
+        return NULL;
+    }
+
+    for (int i = 0; i < LOOKS; i++) {
+        siginfo_t info = {.si_pid = 0};
+        slot_drain(first, false);
+        if (waitid(P_PID, (id_t)first->pid, &info,
+                   WEXITED | WNOHANG | WNOWAIT) == 0 &&
+            info.si_pid != 0) {
+            return first;
+        }
+        usleep(LOOK_US);
+    }
+    return NULL;
+}

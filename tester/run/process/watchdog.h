@@ -19,4 +19,9 @@ void watchdog_look(const struct runner_options *options, struct slot *slot,
 void watchdog_ended(const struct runner_options *options, struct slot *slot,
                     const struct rusage *used);
 
+/* Send SIGXCPU to the child with the earliest job, and wait a few seconds for
+ * its end, without reaping it. Returns its slot; NULL: there is no child, or it
+ * has not ended. */
+struct slot *watchdog_interrupt_first(struct slot *slots, size_t count);
+
 #endif

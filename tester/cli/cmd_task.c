@@ -135,9 +135,25 @@ static void add_undecided(json_t *result, const struct tally *tally)
     }
 }
 
-static void test_ended(struct suite *suite, const struct tally *tally)
+/* End the field of notes, and print those of the message and its commands. */
+static void add_failure(json_t *result, const struct suite *suite,
+                        const struct tally *tally)
 {
     const struct outcome *first = tally->detailed;
+    putchar('\0');
+    if (first) {
+        json_object_set_new(result, "failure", run_json(tally, first));
+        struct options marking = *suite->options;
+        marking.marks_commands = true;
+        print_failure(&suite->look, &marking, tally->test, first, DETAIL_STATE,
+                      true);
+    } else {
+        putchar('\0');
+    }
+}
+
+static void test_ended(struct suite *suite, const struct tally *tally)
+{
     struct capping_runs capping = {0, 0};
     struct tally copy = *tally;
     json_t *result = report_test(&suite->results, tally);
@@ -167,17 +183,16 @@ static void test_ended(struct suite *suite, const struct tally *tally)
     member_set_text(result, "not_checked",
                     implementation_unchecked(suite->options, &suite->impl));
     table_test_notes(&suite->results, tally);
-    putchar('\0');
-    if (first) {
-        json_object_set_new(result, "failure", run_json(tally, first));
-        struct options marking = *suite->options;
-        marking.marks_commands = true;
-        print_failure(&suite->look, &marking, tally->test, first, DETAIL_STATE,
-                      true);
-    } else {
-        putchar('\0');
-    }
+    add_failure(result, suite, tally);
     send(result, capping);
+}
+
+/* This result counts no runs, since the grader may begin the test again. */
+static void test_stopped(struct suite *suite, const struct tally *tally)
+{
+    json_t *result = json_pack("{s:b}", "over_budget", true);
+    add_failure(result, suite, tally);
+    send(result, (struct capping_runs){0, 0});
 }
 
 static int run_tests(const struct options *options, bool only_races)
@@ -192,6 +207,7 @@ static int run_tests(const struct options *options, bool only_races)
         .earlier_causes = earlier_causes,
         .earlier_count = earlier_count,
         .test_ended = test_ended,
+        .test_stopped = test_stopped,
     };
     return suite_main(options, &style);
 }

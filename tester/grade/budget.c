@@ -12,11 +12,14 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/assert.h"
 #include "base/bytes.h"
 #include "base/random.h"
 #include "tester/util/text.h"
 
-#define SLOWNESS "slowness" /* in a record */
+/* The members of a record that are no work. */
+#define SLOWNESS "slowness"
+#define LEFT     "left"
 
 /* ---- The speed of the machine --------------------------------------------*/
 
@@ -142,7 +145,8 @@ static struct process tree_of(pid_t root)
 
 struct budget budget_begin(double seconds)
 {
-    return (struct budget){.seconds = seconds, .began_s = ended_cpu_s()};
+    return (struct budget){
+        .seconds = seconds, .began_s = ended_cpu_s(), .shares = 1};
 }
 
 /* Whole numbers, so that a sum of recorded costs is exact. */
@@ -152,27 +156,48 @@ static double used_ms(const struct budget *budget, double running_s)
                                             running_s + budget->asleep_s));
 }
 
-/* The machine is measured only if the wanted time makes that necessary. */
-static double allowed_ms(struct budget *budget, double wanted_ms)
+static double left_ms(const struct budget *budget)
 {
-    if (wanted_ms > 1e3 * budget->seconds && budget->slowness == 0) {
+    return floor(1e3 * budget->seconds * fmax(1, budget->slowness)) -
+           budget->recorded_ms;
+}
+
+static double share_ms(const struct budget *budget)
+{
+    return (left_ms(budget) - budget->withheld_ms) / (double)budget->shares;
+}
+
+void budget_offer(struct budget *budget, double withheld_ms, size_t shares)
+{
+    LAB_ASSERT(shares > 0);
+    budget->withheld_ms = withheld_ms;
+    budget->shares = shares;
+    budget->spent = false;
+}
+
+/* The machine is measured only if the cost makes that necessary. */
+bool budget_affords(struct budget *budget, double cost_ms)
+{
+    if (cost_ms > share_ms(budget) && budget->slowness == 0) {
         budget->slowness = member_number(budget->earlier, SLOWNESS);
         budget->slowness =
             budget->slowness > 0 ? budget->slowness : measure_slowness();
         member_set_number(budget->record, SLOWNESS, budget->slowness);
     }
-    return floor(1e3 * budget->seconds * fmax(1, budget->slowness));
+    return cost_ms <= share_ms(budget);
 }
 
-static bool exceeds(struct budget *budget, double wanted_ms)
+static double unrecorded_ms(const struct budget *budget, pid_t worker)
 {
-    budget->spent |= wanted_ms > allowed_ms(budget, wanted_ms);
-    return budget->spent;
+    return used_ms(budget, worker ? tree_of(worker).cpu_s : 0) -
+           budget->recorded_ms;
 }
 
 static bool check(struct budget *budget, double running_s)
 {
-    return exceeds(budget, used_ms(budget, running_s));
+    budget->spent |= !budget_affords(budget, used_ms(budget, running_s) -
+                                                 budget->recorded_ms);
+    return budget->spent;
 }
 
 static void enter(struct budget *budget, const char *work, double cost_ms)
@@ -185,26 +210,22 @@ static void enter(struct budget *budget, const char *work, double cost_ms)
  * must fit into the same budget again. */
 void budget_record(struct budget *budget, const char *work, pid_t worker)
 {
-    if (budget->record) {
-        double used = used_ms(budget, worker ? tree_of(worker).cpu_s : 0);
-        used = fmin(used, allowed_ms(budget, used));
-        enter(budget, work, fmax(0, used - budget->recorded_ms));
-    }
+    double cost_ms = fmax(0, unrecorded_ms(budget, worker));
+    budget_offer(budget, 0, 1);
+    enter(budget, work,
+          budget_affords(budget, cost_ms) ? cost_ms : left_ms(budget));
 }
 
-void budget_record_unpaid(struct budget *budget, const char *work)
+void budget_close(struct budget *budget)
 {
-    double left = allowed_ms(budget, 0) - budget->recorded_ms;
-    if (left >= 0) { /* it is the first */
-        enter(budget, work,
-              fmax(left + 1, member_number(budget->earlier, work)));
-    }
+    member_set_number(budget->record, LEFT, left_ms(budget));
+    budget->spent = true;
 }
 
-bool budget_suffices(struct budget *budget, const char *work)
+bool budget_has_grown(struct budget *budget)
 {
-    return !exceeds(budget,
-                    budget->recorded_ms + member_number(budget->earlier, work));
+    budget_offer(budget, 0, 1);
+    return budget_affords(budget, member_number(budget->earlier, LEFT) + 1);
 }
 
 void budget_reuse(struct budget *budget, const char *work)
@@ -213,10 +234,11 @@ void budget_reuse(struct budget *budget, const char *work)
     enter(budget, work, member_number(budget->earlier, work));
 }
 
-void budget_forgive(struct budget *budget, pid_t worker)
+double budget_forgive(struct budget *budget, pid_t worker)
 {
-    budget->reused_ms -= used_ms(budget, worker ? tree_of(worker).cpu_s : 0) -
-                         budget->recorded_ms;
+    double forgiven_ms = unrecorded_ms(budget, worker);
+    budget->reused_ms -= forgiven_ms;
+    return forgiven_ms;
 }
 
 bool budget_is_spent(struct budget *budget)

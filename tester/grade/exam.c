@@ -3,12 +3,14 @@
 #include "tester/grade/exam.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "tester/grade/cap.h"
 #include "tester/grade/status.h"
 #include "tester/labs/registry.h"
+#include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/text.h"
 
@@ -82,9 +84,9 @@ static bool skip(const struct exam *exam, struct mark *mark)
         mark->lacks_code = true;
         strcpy(why, "the rubric requires your own Raft below the service; hand "
                     "it in, too");
-    } else if (closed_gate(exam, mark->item->needs) &&
-               !closed_gate(exam, mark->item->needs)->over_budget) {
+    } else if (closed_gate(exam, mark->item->needs)) {
         mark->blocker = closed_gate(exam, mark->item->needs);
+        mark->over_budget = mark->blocker->over_budget;
         snprintf(why, sizeof(why),
                  "runs once part %s passes its basic test, %s",
                  mark->item->needs, mark->blocker->item->label);
@@ -110,21 +112,73 @@ static const char *runs_hash(const struct exam *exam, const struct mark *mark)
     return exam->candidate.terms->runs_hashes[mark - exam->sheet.marks].hex;
 }
 
-/* Leave out a mark for which the budget does not suffice. */
-static bool skip_unpaid(struct exam *exam, struct mark *mark)
+static const json_t *row_with_same_runs(const struct exam *exam,
+                                        const struct mark *mark)
+{
+    return element_with(json_object_get(exam->earlier, "tests"), "runs_hash",
+                        runs_hash(exam, mark));
+}
+
+/* ---- Turns --------------------------------------------------------------*/
+
+static struct turn *turn_of(const struct exam *exam, const struct mark *mark)
+{
+    return &exam->turns.at[mark - exam->sheet.marks];
+}
+
+static bool is_pending(const struct exam *exam, const struct mark *mark)
+{
+    return turn_of(exam, mark)->round != TURN_OVER;
+}
+
+static bool finish(struct exam *exam, const struct mark *mark)
+{
+    turn_of(exam, mark)->round = TURN_OVER;
+    exam->marks_done++;
+    return exam->marked(exam, mark);
+}
+
+/* Do its runs or its points depend on an earlier mark that is still pending? */
+static bool must_wait(const struct exam *exam, const struct mark *mark)
+{
+    const struct mark *blocker = sheet_blocker(&exam->sheet, mark->item->needs);
+    bool waits = blocker && blocker < mark && is_pending(exam, blocker);
+    for (const struct mark *at = exam->sheet.marks;
+         mark->item->only_races && at < mark; at++) {
+        waits |= at->item->gate && is_pending(exam, at); /* is_waived() */
+    }
+    return waits;
+}
+
+static struct mark *next_mark(struct exam *exam)
+{
+    for (size_t i = 0; i < exam->turns.count; i++) {
+        exam->turns.at[i].waits = must_wait(exam, &exam->sheet.marks[i]);
+    }
+    const struct turn *turn = turns_next(&exam->turns);
+    return turn ? &exam->sheet.marks[turn - exam->turns.at] : NULL;
+}
+
+/* The mark gets its final form at once, since a platform may kill the grader
+ * during a later round. lost_ms is 0 if the mark has not run in this one. */
+static bool set_aside(struct exam *exam, struct mark *mark, double lost_ms,
+                      bool was_alone)
 {
     char why[sizeof(mark->why)];
-    if (!budget_is_spent(&exam->budget) &&
-        budget_suffices(&exam->budget, runs_hash(exam, mark))) {
-        return false;
-    }
-    budget_record_unpaid(&exam->budget, runs_hash(exam, mark));
     snprintf(why, sizeof(why),
-             "the submission has used up its budget of %.0f s of CPU time",
+             "it did not fit into what the other tests left of the budget of "
+             "%.0f s of CPU time",
              exam->budget.seconds);
     sheet_skip(mark, MARK_NOT_RUN, why);
     mark->over_budget = true;
-    return true;
+    member_set_text(mark->details, "runs_hash", runs_hash(exam, mark));
+
+    struct turn *turn = turn_of(exam, mark);
+    bool is_news = turn->round == TURN_FIRST && lost_ms > 0;
+    if (!turns_set_aside(&exam->turns, turn, lost_ms, was_alone)) {
+        return finish(exam, mark);
+    }
+    return !is_news || !exam->set_aside || exam->set_aside(exam, mark);
 }
 
 /* ---- Workers ------------------------------------------------------------*/
@@ -139,8 +193,8 @@ static bool go_together(const struct item *a, const struct item *b)
            item_is_open(a) == item_is_open(b);
 }
 
-/* A worker runs its tests in the order of the registry. The budget must be
- * spent in the order of the rubric, in which a regrade pays for them again. */
+/* A worker runs its tests in the order of the registry. They must end in the
+ * order of the rubric, in which they get their shares of the budget. */
 static bool is_in_order(const struct item *first, const struct item *second)
 {
     size_t count;
@@ -214,17 +268,6 @@ static void add_earlier_causes(struct worker *worker, const struct exam *exam,
 
 /* ---- Results ------------------------------------------------------------*/
 
-static struct mark *mark_of(struct group group, const json_t *result)
-{
-    struct mark *mark = group.first;
-    while (mark->item->kind == ITEM_TEST &&
-           !member_is(result, "name", mark->item->tests[0]->name)) {
-        mark++;
-        LAB_ASSERT(mark < group.end);
-    }
-    return mark;
-}
-
 static void count(struct exam *exam, struct mark *mark, json_t *result)
 {
     json_t *reached = json_object_get(result, "situations");
@@ -248,13 +291,12 @@ static void count(struct exam *exam, struct mark *mark, json_t *result)
     exam->has_failure |= json_object_get(result, "failure") != NULL;
 }
 
-/* True: the mark has all of its results. */
-static bool keep_details(struct mark *mark, json_t *result)
+static void keep_details(struct mark *mark, json_t *result)
 {
     json_t *details = mark->details;
     if (mark->item->kind != ITEM_RACES) {
         json_object_update(details, result);
-        return true;
+        return;
     }
     json_object_update_missing_new(
         details, json_pack("{s:[], s:O*}", "tests", "failure",
@@ -266,9 +308,7 @@ static bool keep_details(struct mark *mark, json_t *result)
                           member_number(details, "no_verdict") +
                               member_number(result, "no_verdict"));
     }
-    json_t *tests = json_object_get(details, "tests");
-    json_array_append(tests, result);
-    return json_array_size(tests) * mark->item->seeds == mark_runs(mark);
+    json_array_append(json_object_get(details, "tests"), result);
 }
 
 /* Nothing is waived if no test would be left. */
@@ -287,7 +327,7 @@ static bool settle(struct exam *exam, struct mark *mark)
     sheet_settle(&exam->sheet, mark);
     mark->stopped &= mark->state != MARK_PASS;
     exam->stopped_tests += mark->stopped;
-    return exam->marked(exam, mark);
+    return finish(exam, mark);
 }
 
 /* The row of the earlier report that has this mark's runs, or NULL. A run that
@@ -296,8 +336,7 @@ static bool settle(struct exam *exam, struct mark *mark)
 static const json_t *earlier_row(const struct exam *exam,
                                  const struct mark *mark)
 {
-    const json_t *row = element_with(json_object_get(exam->earlier, "tests"),
-                                     "runs_hash", runs_hash(exam, mark));
+    const json_t *row = row_with_same_runs(exam, mark);
     double open = member_number(row, "not_run");
     double runs =
         (double)mark_runs(mark) - member_number(row, "not_applicable");
@@ -306,6 +345,7 @@ static const json_t *earlier_row(const struct exam *exam,
                          (double)item_quota(mark->item, (uint64_t)runs);
     struct capping_runs capping;
     return capping_read(&capping, row) && decided &&
+                   !member_flag(row, "over_budget") &&
                    member_number(row, "not_judged") == 0 &&
                    member_number(row, "waived") == (double)mark->waived
                ? row
@@ -327,89 +367,186 @@ static bool wake(struct candidate *candidate)
     return !candidate->plain.status;
 }
 
+/* Read all results of a mark, for the caller to free. NULL: the worker has
+ * ended before that; if it has named a stopped run, that is the mark's failure.
+ */
+static json_t *read_results(const struct exam *exam, struct worker *worker,
+                            struct mark *mark)
+{
+    const struct item *item = mark->item;
+    size_t wanted =
+        item->kind == ITEM_RACES ? mark_runs(mark) / item->seeds : 1;
+    json_t *results = json_array();
+
+    while (json_array_size(results) < wanted) {
+        json_t *result = candidate_result(&exam->candidate, worker);
+        json_array_append_new(results, result);
+        if (!result || member_flag(result, "over_budget")) {
+            members_copy(mark->details, result,
+                         (const char *const[]){"failure", NULL});
+            json_decref(results);
+            return NULL;
+        }
+        LAB_ASSERT(item->kind != ITEM_TEST ||
+                   member_is(result, "name", item->tests[0]->name));
+    }
+    return results;
+}
+
+/* Undo set_aside(). */
+static void take_up(struct mark *mark)
+{
+    json_object_clear(mark->details);
+    mark->over_budget = false;
+}
+
+static bool take_results(struct exam *exam, struct mark *mark,
+                         const json_t *results, pid_t worker)
+{
+    take_up(mark);
+    for (size_t i = 0; i < json_array_size(results); i++) {
+        json_t *result = json_array_get(results, i);
+        const json_t *internal = json_object_get(result, "internal");
+        if (internal) {
+            complain("%s ended with an internal error: %s", mark->item->name,
+                     member_text(internal, "what"));
+            return false;
+        }
+        count(exam, mark, result);
+        keep_details(mark, result);
+    }
+
+    if (mark_has_test_fault(mark)) {
+        budget_forgive(&exam->budget, worker);
+    }
+    budget_record(&exam->budget, runs_hash(exam, mark), worker);
+
+    member_set_text(mark->details, "runs_hash", runs_hash(exam, mark));
+    if (mark->waived > 0) {
+        member_set_number(mark->details, "waived", (double)mark->waived);
+    }
+    if (mark->stopped) {
+        json_object_set_new(mark->details, "stopped", json_true());
+    }
+    return settle(exam, mark);
+}
+
+/* The first mark has been offered its share. Those that the worker does not
+ * reach keep their turns. */
 static bool run_group(struct exam *exam, struct group group)
 {
     const struct item *item = group.first->item;
     struct worker worker = item->kind == ITEM_SEARCH
                                ? search_worker(exam, item)
                                : tests_worker(exam, group);
-    json_t *result;
-    bool ok = true;
     worker_add(&worker, "--seed=%" PRIu64,
                rubric_first_seed(exam->sheet.rubric, item));
     add_earlier_causes(&worker, exam, group.first);
     worker_start(&worker);
-    while (ok && !is_exhausted(exam) &&
-           (result = candidate_result(&exam->candidate, &worker)) != NULL) {
-        struct mark *mark = mark_of(group, result);
-        count(exam, mark, result);
-        const json_t *internal = json_object_get(result, "internal");
-        if (internal) {
-            complain("%s ended with an internal error: %s", mark->item->name,
-                     member_text(internal, "what"));
-            ok = false;
-        } else if (keep_details(mark, result)) {
-            member_set_text(mark->details, "runs_hash", runs_hash(exam, mark));
-            if (mark_has_test_fault(mark)) {
-                budget_forgive(&exam->budget, worker.pid);
+
+    struct mark *mark = group.first;
+    json_t *results;
+    while ((results = read_results(exam, &worker, mark)) != NULL) {
+        bool ok = take_results(exam, mark++, results, worker.pid);
+        json_decref(results);
+        if (!ok || mark == group.end || worker.is_stopped ||
+            is_exhausted(exam) ||
+            !turns_offer(&exam->turns, turn_of(exam, mark))) {
+            if (mark == group.end) {
+                free(worker_read(&worker, '\0')); /* wait for its own end */
             }
-            budget_record(&exam->budget, runs_hash(exam, mark), worker.pid);
-            if (mark->waived > 0) {
-                member_set_number(mark->details, "waived",
-                                  (double)mark->waived);
-            }
-            if (mark->stopped) {
-                json_object_set_new(mark->details, "stopped", json_true());
-            }
-            ok = settle(exam, mark);
+            worker_end(&worker);
+            budget_forgive(&exam->budget, 0);
+            return ok;
         }
-        json_decref(result);
     }
+
     worker_end(&worker);
-    for (struct mark *mark = group.first; ok && mark < group.end; mark++) {
-        ok = mark->state != MARK_NOT_RUN ||
-             ((skip(exam, mark) || skip_unpaid(exam, mark)) &&
-              exam->marked(exam, mark));
+    return worker.is_stopped && !*interrupt_watch() &&
+           set_aside(exam, mark, budget_forgive(&exam->budget, 0),
+                     mark + 1 == group.end);
+}
+
+/* A mark that was set aside runs alone, so that all of the time is its own. */
+static struct group group_from(const struct exam *exam, struct mark *first)
+{
+    const struct mark *end = exam->sheet.marks + exam->sheet.rubric->count;
+    struct mark *next = first + 1;
+
+    while (next < end && !first->over_budget && !next->over_budget &&
+           is_pending(exam, next) && !turn_of(exam, next)->waits &&
+           !turn_of(exam, next)->was_stopped &&
+           go_together(first->item, next->item) &&
+           is_in_order(next[-1].item, next->item) && !earlier_row(exam, next) &&
+           !skip(exam, next)) {
+        next++;
     }
-    return ok;
+    return (struct group){first, next};
+}
+
+static bool take_turn(struct exam *exam, struct mark *mark)
+{
+    if (skip(exam, mark)) {
+        return finish(exam, mark);
+    }
+    waive(exam, mark);
+
+    struct turn *turn = turn_of(exam, mark);
+    const json_t *row = earlier_row(exam, mark);
+    if (row) {
+        turn->least_ms =
+            member_number(exam->budget.earlier, runs_hash(exam, mark));
+    } else if (turn->was_stopped && turn->round == TURN_FIRST) {
+        members_copy(mark->details, row_with_same_runs(exam, mark),
+                     (const char *const[]){"failure", NULL});
+    }
+    if (!turns_offer(&exam->turns, turn)) {
+        return set_aside(exam, mark, 0, false);
+    }
+
+    if (row) {
+        take_up(mark);
+        mark_restore(mark, row);
+        budget_reuse(&exam->budget, runs_hash(exam, mark));
+        return settle(exam, mark);
+    }
+
+    /* The mark keeps its turn, since its build for races may now fail. */
+    if (exam->candidate.restored) {
+        bool ok = wake(&exam->candidate);
+        budget_forgive(&exam->budget, 0); /* it paid for the first build */
+        mark->waived = 0;
+        return ok;
+    }
+    return run_group(exam, group_from(exam, mark));
 }
 
 bool exam_run(struct exam *exam)
 {
-    struct mark *end = exam->sheet.marks + exam->sheet.rubric->count;
-    struct group group = {.end = exam->sheet.marks};
+    size_t count = exam->sheet.rubric->count;
+    exam->turns =
+        (struct turns){.budget = &exam->budget,
+                       .at = lab_xcalloc(count + 1, sizeof(struct turn)),
+                       .count = count};
+    for (size_t i = 0; i < count; i++) {
+        const json_t *row = row_with_same_runs(exam, &exam->sheet.marks[i]);
+        exam->turns.at[i].was_stopped = member_flag(row, "over_budget");
+        exam->turns.at[i].least_ms = 1;
+    }
+
     bool ok = true;
-    while (ok && group.end < end) {
-        group.first = group.end++;
-        if (skip(exam, group.first)) {
-            ok = exam->marked(exam, group.first);
-            continue;
+    for (struct mark *mark; ok && (mark = next_mark(exam)) != NULL;) {
+        ok = take_turn(exam, mark);
+    }
+    LAB_ASSERT(!ok || exam->marks_done == count);
+    free(exam->turns.at);
+
+    /* The pictures of failures get what is left, if every test has finished. */
+    budget_offer(&exam->budget, 0, 1);
+    for (size_t i = 0; i < count; i++) {
+        if (exam->sheet.marks[i].over_budget) {
+            budget_close(&exam->budget);
         }
-        waive(exam, group.first);
-        if (skip_unpaid(exam, group.first)) {
-            ok = exam->marked(exam, group.first);
-            continue;
-        }
-        if (earlier_row(exam, group.first)) {
-            mark_restore(group.first, earlier_row(exam, group.first));
-            budget_reuse(&exam->budget, runs_hash(exam, group.first));
-            ok = settle(exam, group.first);
-            continue;
-        }
-        if (exam->candidate.restored) {
-            ok = wake(&exam->candidate);
-            budget_forgive(&exam->budget, 0); /* it paid for the first build */
-            group.first->waived = 0;
-            group.end--; /* its build for races may have failed */
-            continue;
-        }
-        while (group.end < end &&
-               go_together(group.first->item, group.end->item) &&
-               is_in_order(group.end[-1].item, group.end->item) &&
-               !earlier_row(exam, group.end) && !skip(exam, group.end)) {
-            group.end++;
-        }
-        ok = run_group(exam, group);
     }
     return ok;
 }

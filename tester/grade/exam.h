@@ -5,11 +5,13 @@
 
 #include "tester/grade/candidate.h"
 #include "tester/grade/sheet.h"
+#include "tester/grade/turns.h"
 
 struct exam {
     struct candidate candidate;
     struct sheet sheet;
     struct budget budget;
+    struct turns turns; /* of the marks, during exam_run() */
     /* A report on the same sources by this program, whose runs are not made
      * again; or NULL. */
     const json_t *earlier;
@@ -17,6 +19,10 @@ struct exam {
     json_t *spent;      /* in a batch, the record of the budget; else NULL */
     /* A mark has its points. False ends the exam. */
     bool (*marked)(struct exam *exam, const struct mark *mark);
+    /* It has exceeded its share of the budget, and may run again. May be NULL.
+     */
+    bool (*set_aside)(struct exam *exam, const struct mark *mark);
+    size_t marks_done;
     bool fails_fast; /* a test ends at its first failure, so points are void */
     uint64_t stopped_tests;
     bool has_failure;

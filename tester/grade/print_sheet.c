@@ -139,7 +139,18 @@ static bool is_plain_pass(const struct options *options,
                                         !json_object_get(row, "not_checked")));
 }
 
-void print_mark(const struct terms *terms, const struct mark *mark)
+void print_set_aside(const struct terms *terms, const struct mark *mark,
+                     size_t done)
+{
+    erase_progress(&terms->options);
+    printf("%-*s %s\n         it takes long, so it gets the time that the "
+           "others leave\n",
+           VERDICT_WIDTH, "set aside", mark->item->name);
+    fflush(stdout);
+    print_progress(terms, done);
+}
+
+void print_mark(const struct terms *terms, const struct mark *mark, size_t done)
 {
     json_t *row = mark_row(mark);
 
@@ -148,7 +159,7 @@ void print_mark(const struct terms *terms, const struct mark *mark)
         !is_plain_pass(&terms->options, mark, row)) {
         print_row(terms, mark, row);
     }
-    print_progress(terms, (size_t)(mark->item - terms->rubric.items) + 1);
+    print_progress(terms, done);
     json_decref(row);
 }
 

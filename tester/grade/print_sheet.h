@@ -7,7 +7,12 @@
 #include "tester/grade/terms.h"
 
 void print_sheet_heading(const struct terms *terms);
-void print_mark(const struct terms *terms, const struct mark *mark);
+
+/* done: the number of marks that have their points by now. */
+void print_mark(const struct terms *terms, const struct mark *mark,
+                size_t done);
+void print_set_aside(const struct terms *terms, const struct mark *mark,
+                     size_t done);
 
 /* The failure of a mark that was run alone (retry.h), without any points. */
 void print_sheet_retried(const struct terms *terms, const struct mark *mark);

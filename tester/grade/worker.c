@@ -57,15 +57,16 @@ static ssize_t read_output(void *cookie, char *to, size_t size)
 {
     struct worker *worker = cookie;
     struct pollfd pipe = {.fd = worker->fd, .events = POLLIN};
-    for (int ready = 0; worker->budget && ready == 0;) {
+    for (int ready = 0; worker->budget && !worker->is_stopped && ready == 0;) {
         double left_ms = BUDGET_LOOK_MS - (wall_s() - worker->looked_s) * 1e3;
         if (left_ms <= 0) {
             worker->looked_s = wall_s();
-            budget_look(worker->budget, worker->pid);
+            worker->is_stopped = budget_look(worker->budget, worker->pid);
         } else {
             ready = poll(&pipe, 1, (int)left_ms + 1);
         }
-        if (ready < 0 || worker->budget->spent || *interrupt_watch()) {
+        if (ready < 0 || *interrupt_watch() ||
+            (worker->is_stopped && kill(worker->pid, SIGTERM) != 0)) {
             return -1;
         }
     }
@@ -122,7 +123,7 @@ char *worker_read(struct worker *worker, char end)
 int worker_end(struct worker *worker)
 {
     bool stopped = worker->pid > 0 && !feof(worker->output);
-    if (stopped) {
+    if (stopped && !worker->is_stopped) {
         kill(worker->pid, SIGTERM);
     }
     if (worker->output) {
@@ -133,7 +134,7 @@ int worker_end(struct worker *worker)
         free(worker->words[i]);
     }
     free(worker->words);
-    if (stopped || *interrupt_watch()) {
+    if (stopped || worker->is_stopped || *interrupt_watch()) {
         return STATUS_INTERRUPTED;
     }
     if (status >= 0 && WIFSIGNALED(status)) {

@@ -24,6 +24,7 @@ struct worker {
     pid_t pid;
     int fd;          /* behind output */
     double looked_s; /* at the budget */
+    bool is_stopped; /* it was told to end, since its share is spent */
     FILE *output;
 };
 
@@ -39,7 +40,8 @@ void worker_add_settings(struct worker *worker, struct run_settings settings);
 void worker_start(struct worker *worker);
 
 /* Read its output up to the next byte `end`, for the caller to free. NULL:
- * there is no more, this program was interrupted, or the budget is spent. */
+ * there is no more, or this program was interrupted. When its share of the
+ * budget is spent, it says which run it has stopped, and ends. */
 char *worker_read(struct worker *worker, char end);
 
 /* Stop it unless all was read, wait, and return its exit status. */

@@ -7,6 +7,7 @@
 
 #include "tester/grade/budget.h"
 #include "tester/grade/terms.h"
+#include "tester/util/text.h"
 #include "tests/support/suites.h"
 
 static pid_t sleeper(void)
@@ -77,14 +78,16 @@ START_TEST(a_regrade_pays_again_and_ends_at_the_same_place)
     first.asleep_s = 10.5;
     budget_record(&first, "finished", 0);
     ck_assert(budget_is_spent(&first));
-    budget_record_unpaid(&first, "unpaid");
+    budget_close(&first);
 
     for (int seconds = 9; seconds <= 11; seconds++) {
         struct budget again = budget_begin(seconds);
         again.earlier = first.record;
-        ck_assert(budget_suffices(&again, "finished") == (seconds >= 10));
+        ck_assert(
+            budget_affords(&again, member_number(first.record, "finished")) ==
+            (seconds >= 10));
         budget_reuse(&again, "finished");
-        ck_assert(budget_suffices(&again, "unpaid") == (seconds == 11));
+        ck_assert(budget_has_grown(&again) == (seconds == 11));
         again.asleep_s = 1.5; /* more than the remainder */
         ck_assert(budget_is_spent(&again));
     }

@@ -83,6 +83,12 @@ def alone(name, code):
     return {name: code}, [name]
 
 
+def beside_zip(files, loose, *from_zip):
+    """The whole solution in a zip, and some of its files again beside it."""
+    return ({"raft.zip": zipped(files), **{name: files[name] for name in loose}},
+            [name for name in loose if name.endswith(".c")] + list(from_zip))
+
+
 def dos_zip(code):
     """Backslashes, and a name in code page 437 without the flag for UTF-8."""
     return zipped({"Zo#\\raft.c": code}).replace(b"Zo#", b"Zo\x89")
@@ -121,6 +127,14 @@ FORMS = {
         {"raft.c": b"// Ada\r\n" + SKELETON.replace(b"\n", b"\r\n"), "mine/raft.c": c}, "mine/raft.c"),
     "skeleton-and-zip": lambda c: ({"raft.c": SKELETON, "work.zip": zipped({"raft.c": c})},
                                    ["work.zip/raft.c"]),
+    "zip-and-its-main": lambda c: beside_zip({"raft.c": using(c), "util.h": HEADER + HELPER}, ["raft.c"]),
+    "zip-with-helper": lambda c: beside_zip({"raft.c": using(c), "util.h": HEADER, "util.c": HELPER},
+                                            ["raft.c"], "raft.zip/util.c"),
+    "zip-with-header": lambda c: beside_zip({"raft.c": using(c), "util.h": HEADER, "util.c": HELPER},
+                                            ["raft.c", "util.c"]),
+    # Only the second try finds util.c.
+    "zip-and-its-header": lambda c: beside_zip({"raft.c": using(c), "util.h": HEADER, "util.c": HELPER},
+                                               ["raft.c", "util.h"]),
     "parent-path": lambda c: in_zip({"../raft/raft.c": c}, "raft/raft.c"),
     "zip-in-zip": lambda c: in_zip({"in.tgz": tarred({"raft.c": c})}, "in.tgz/raft.c"),
     "damaged-extra": lambda c: ({"raft.c": c, "logs.zip": b"PK\3\4"}, ["raft.c"]),

@@ -434,7 +434,10 @@ static bool choose_in(struct upload *upload,
                         assignment->is_second_try);
         *choice = choose_sources(tree, assignment);
 
-        bool opens = !choice->is_complete && upload_has_archives(upload);
+        /* A missing helper shows only when the first try fails to load. */
+        bool lacks_file = !choice->is_complete || tree_lacks_header(tree) ||
+                          assignment->is_second_try;
+        bool opens = lacks_file && upload_has_archives(upload);
         if (!read || !(opens || (!choice->has_lab && upload_output(upload)))) {
             return read;
         }

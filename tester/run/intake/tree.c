@@ -146,6 +146,20 @@ struct tree tree_of(const struct files *files, const json_t *others,
     return tree;
 }
 
+bool tree_lacks_header(const struct tree *tree)
+{
+    bool lacks = false;
+    for (const struct source *at = tree->at; at < tree->at + tree->count;
+         at++) {
+        for (size_t k = 0;
+             at->use != SOURCE_LEFT_OUT && k < at->outline.include_count; k++) {
+            lacks |= !at->outline.includes[k].is_angled &&
+                     !at->targets[k].source && !at->targets[k].lab_header;
+        }
+    }
+    return lacks;
+}
+
 void tree_free(struct tree *tree)
 {
     for (struct source *at = tree->at; at < tree->at + tree->count; at++) {

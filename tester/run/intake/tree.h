@@ -45,6 +45,9 @@ struct tree tree_of(const struct files *files, const json_t *others,
                     bool with_angled);
 void tree_free(struct tree *tree);
 
+/* Does a chosen source include, in quotes, a file that the tree lacks? */
+bool tree_lacks_header(const struct tree *tree);
+
 /* The text with each #include spelled so that the compiler finds its target.
  * Line numbers stay the same. The caller frees the result. */
 struct bytes tree_text_to_compile(const struct source *source);

@@ -14,6 +14,7 @@ FIRST_HITS = {"heartbeat": "labs/raft/index.html", "key/value lab": "labs/kvraft
               "gdb": "gdb.html", "late days": "deadlines.html", "C++": "cpp.html", "persister_begin": "persister.h.html"}
 DAMAGE = {"split-vote": "no leader without a majority", "stale-candidate": "leader completeness", "figure-8": "state machine safety",
           "saved-vote": "two leaders", "snapshot": "snapshot content"}
+TABS = ["Home", "Grade a lab", "Teach Raft", "Reproduce a partition bug", "More topics", "Reference", "Maintain"]
 site = Path(sys.argv[1]).resolve()
 with Browser(site) as page:
     page.driver.get((site / "index.html").as_uri())
@@ -30,7 +31,7 @@ with Browser(site) as page:
         page.until(lambda: page.text("#search li"))
         found = page.script("return document.querySelector('#search a')?.pathname")
         assert found and found.endswith(first), (query, found)
-    assert page.text(".md-tabs__item").split("\n") == ["Home", "Learn", "Teach", "Find bugs", "Embed", "Maintain"]
+    assert page.text(".md-tabs__item").split("\n") == TABS
     print(f"{len(FIRST_HITS)} searches find their pages")
 
     for name, damage in DAMAGE.items():

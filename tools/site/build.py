@@ -34,8 +34,9 @@ LAB_TEXTS = sorted(LAB_OF_TEXT, key=lambda text: int(LAB_OF_TEXT[text]["place"])
 # The learner's path. The elective labs follow it, without numbers.
 PATH = ("docs/install.md", "docs/getting-started.md",
         *(str(text) for text in LAB_TEXTS if not LAB_OF_TEXT[text].get("elective")))
-# Each section of docs/README.md is a tab. These are the weights in a search of its first table's pages, and of its second's.
-TAB_WEIGHTS = {"Learn": (3, 1), "Teach": (2, 2), "Find bugs": (2, 2), "Embed": (2, 1), "Maintain": (0.5, 0.5)}
+# Each section of docs/README.md is a tab. These are the weights of its pages in a search.
+TAB_WEIGHTS = {"Grade a lab": 2, "Teach Raft": 3, "Reproduce a partition bug": 2,
+               "More topics": 2, "Reference": 1, "Maintain": 0.5}
 CONTENTS = Path("docs/README.md")
 PATH_WEIGHT, REFERENCE_WEIGHT, OTHER_WEIGHT = 5, 1, 0.3
 LIBRARY_HEADERS = ("hostkit/hostkit.h", "raftcore/raftcore.h", "hosts/node.h", "traft/traft.h",
@@ -132,25 +133,21 @@ class Pages:
         return [self.entry(title, page, weight) for title, page in rows if page != LABS and str(page) not in PATH]
 
     def tab(self, name: str, section: str) -> list[dict[str, Any]]:
-        """The entries for a section of the contents. Text before its first heading becomes the opening page."""
-        opening, *tables = section.split("\n### ")
-        entries = self.path() if name == "Learn" else []
-        if opening.strip():
-            page = CONTENTS.with_name(f"overview-{links.slug(name)}.md")
-            self.write(page, f"# {name}\n{opening}")
-            entries.append({"Overview": str(page)})
-        return entries + [{table.split("\n")[0]: self.listed(table, weight)}
-                          for table, weight in zip(tables, TAB_WEIGHTS[name], strict=True)]
+        """The entries for a section of the contents. Each of its subsections becomes a group."""
+        opening, *subsections = section.split("\n### ")
+        weight = TAB_WEIGHTS[name]
+        return self.listed(opening, weight) + [{text.split("\n")[0]: self.listed(text, weight)} for text in subsections]
 
     def navigation(self) -> list[dict[str, Any]]:
-        general, *sections = CONTENTS.read_text().split("\n## ")
-        tabs = {"Home": [self.entry("raftlab", Path("README.md"), REFERENCE_WEIGHT), self.entry("All pages", CONTENTS),
-                         *self.listed(general, REFERENCE_WEIGHT)]}
-        for section in sections:
+        tabs = {"Home": [self.entry("raftlab", Path("README.md"), REFERENCE_WEIGHT), self.entry("All pages", CONTENTS)]}
+        for section in CONTENTS.read_text().split("\n## ")[1:]:
             name, text = section.split("\n", 1)
             tabs[name] = self.tab(name, text)
-        for name, headers in ("Learn", self.lab_headers), ("Embed", self.headers[len(self.lab_headers):]):
-            tabs[name].append({"Headers": [self.entry(str(header), header) for header in headers]})
+
+        *path, other_labs = self.path()
+        tabs["Teach Raft"] = [*path, *tabs["Teach Raft"], other_labs]
+        for title, headers in ("Headers for labs", self.lab_headers), ("Headers of libraries", self.headers[len(self.lab_headers):]):
+            tabs["Reference"].append({title: [self.entry(str(header), header) for header in headers]})
         return [{name: entries} for name, entries in tabs.items()]
 
     def sections(self) -> Iterator[dict[str, Any]]:

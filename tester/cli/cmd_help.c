@@ -56,9 +56,9 @@ void command_print_help(const struct command *command)
 
 void command_print_first(FILE *to)
 {
-    static const char *const first[] = {"play",    "new",    "next", "test",
-                                        "explain", "replay", "why",  "grade",
-                                        "debug",   "doctor"};
+    static const char *const first[] = {"play",    "new",    "next",  "test",
+                                        "explain", "replay", "why",   "grade",
+                                        "debug",   "run",    "doctor"};
     fputc('\n', to);
     for (const struct command_row *row = command_rows; row->group || row->name;
          row++) {

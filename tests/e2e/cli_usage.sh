@@ -11,8 +11,9 @@ cd "$(dirname "$0")/../.." || exit 2
 
 run "$lab"
 [ $status = 2 ] && [ ! -s "$out" ] && grep -q '^raftlab: a command is needed' "$err" &&
-    [ "$(grep -c '^  [a-z]' "$err")" = 10 ] && grep -q "^'raftlab help' lists all" "$err"
-fact 'without a command, it lists ten' $?
+    [ "$(grep -c '^  [a-z]' "$err")" = 11 ] && grep -q '^  run ' "$err" &&
+    grep -q "^'raftlab help' lists all" "$err"
+fact 'without a command, it lists eleven, including run' $?
 usage "no command 'tset'; nearest: test" tset
 usage "no command 'x'" help x
 usage "nearest: TestBackup2B" test TestBakup2B

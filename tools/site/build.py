@@ -120,7 +120,7 @@ class Pages:
         def items(mark: str, pages: list[Path]) -> str:
             return "".join(f"{mark} [{title_of(page)}]({os.path.relpath(page, LABS)})\n" for page in pages)
 
-        self.write(LABS / "index.md", f"# Learn Raft\n\nTake these in order.\n\n{items('1.', steps)}\n"
+        self.write(LABS / "index.md", f"# The labs\n\nStudents take these in order.\n\n{items('1.', steps)}\n"
                                       f"## Other labs\n\n{items('-', others)}")
         return [{"The path": str(LABS / "index.md")},
                 *(self.entry(f"{number}. {title_of(page)}", page, PATH_WEIGHT) for number, page in enumerate(steps, 1)),

@@ -22,6 +22,7 @@ struct option_row {
     size_t field, size;   /* the member of struct options that it sets */
     size_t given;         /* a bool that it also sets; 0: none */
     uint64_t least, most; /* of a number */
+    bool repeats;         /* each of several files applies */
     const struct option_row *more; /* in place of all that: a shared list */
 };
 
@@ -30,6 +31,9 @@ bool store_text(const struct option_row *, const char *, struct options *);
 bool store_output(const struct option_row *, const char *, struct options *);
 bool store_number(const struct option_row *, const char *, struct options *);
 bool store_policy(const struct option_row *, const char *, struct options *);
+
+/* Is the option's value a file or a folder, or can it be one? */
+bool option_names_file(const struct option_row *row);
 
 /* Rows. The help comes last; .alias = "..." and OPT_GIVEN() may follow it. */
 /* clang-format off */

@@ -40,7 +40,8 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_SEED("the first seed (default 1)"),
     OPT_CUSTOM("--known", "FILE", store_known,
                "the findings.json of an earlier hunt: report only what is new "
-               "or gone. Repeat it to merge files"),
+               "or gone. Repeat it to merge files",
+               .repeats = true),
     OPT_NUMBER(
         "--shrink-seconds", "S", hunt.shrink_s, 0, OPTIONS_TIME_LIMIT_S_MAX,
         "the time for shrinking all findings (default 30, or 120 in a lab)"),

@@ -236,14 +236,34 @@ static bool store_submitted(const struct option_row *row, const char *text,
     return true;
 }
 
+static bool store_extensions(const struct option_row *row, const char *text,
+                             struct options *options)
+{
+    if (text[0] == '\0') {
+        complain("%s '': must not be empty", row->name);
+        return false;
+    }
+    if (options->grade.extensions_count == OPTIONS_EXTENSIONS_MAX) {
+        complain("%s may be given at most %d times; join some of the files",
+                 row->name, OPTIONS_EXTENSIONS_MAX);
+        return false;
+    }
+
+    options->grade.extensions[options->grade.extensions_count++] = text;
+    return true;
+}
+
 const struct option_row records_options[] = OPT_LIST(
     OPT_CUSTOM("--submitted", "[PART=]WHEN", store_submitted,
                "apply deadlines (docs/deadlines.md). WHEN is a time such as "
                "2027-02-01T23:59:00-05:00, a CSV file of names and times, or "
                "Gradescope's submission_metadata.json. Repeat the option to "
-               "give a part its own times"),
-    OPT_TEXT("--extensions", "FILE", grade.extensions,
-             "a CSV file with the columns name, part, and days or until"),
+               "give a part its own times",
+               .repeats = true),
+    OPT_CUSTOM("--extensions", "FILE", store_extensions,
+               "a CSV file with the columns name, part, and days or until; "
+               "repeat the option to apply several files",
+               .repeats = true),
     OPT_TEXT("--corrections", "FILE", grade.corrections,
              "a CSV file with the columns name, reason, and points, score or "
              "accept"),

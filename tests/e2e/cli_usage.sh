@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/cli/cmd_*.c
+# covers: tester/cli/cmd_*.c tests/support/repeated_options.py
 #
 # Wrong names, numbers, limits and paths get one message and status 2.
 set -u
@@ -29,6 +29,7 @@ usage "does not belong to this command" list --impl x.so
 usage "does not belong to this command" replay TestBackup2B --seeds 3
 usage "'--help' lists|--json takes no value" list --json=yes
 usage "option --seed needs a value" test 2A --seed
+tally tests/support/repeated_options.py "$lab"
 usage "option --impl needs a value" test 2A --impl --seed 1
 for option in --seed --seeds -j --time-limit; do
     for value in x -1 1.5 1e3 '' ' 1' 0x10 99999999999999999999999; do

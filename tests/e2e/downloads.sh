@@ -18,9 +18,9 @@ END
 put() { mkdir -p "$(dirname "$1")" && cp raft.c "$1"; }
 say() { mkdir -p "$(dirname "$1")" && printf '%b' "$2" >"$1"; }
 
-# grades <status> <pattern for the CSV in one line> <submissions> [option...]
+# grades <status> <pattern for the CSV in one line> <submissions> [option...]; $rubric may name another
 grades() {
-    "$lab" batch "$3" --rubric rubric.json --out "${3%.zip}.out" "${@:4}" >"$out" 2>&1
+    "$lab" batch "$3" --rubric "${rubric:-rubric.json}" --out "${3%.zip}.out" "${@:4}" >"$out" 2>&1
     status=$?
     tail -n +2 "${3%.zip}.out/grades.csv" 2>&1 | tr -d '\r' | paste -sd '|' >>"$out"
     [ $status = "$1" ] && tail -n 1 "$out" | grep -qE -- "$2"
@@ -145,7 +145,7 @@ jq '.parts += [{name: "2B", deadline: "2027-02-04T23:59:00-05:00", tests: [{test
 put second/ada_1_11_raft.c && put second/bo_2_12_raft.c && put second/cy_3_13_raft.c
 say first.csv 'submission,status,score,max_score,2A,not_applicable,not_judged,note,name,id,submitted,late_days_left
 ada_1,graded,10,10,10,0,0,,ada,1,on time,\nbo_2,does not load,0,10,0,0,0,,bo,2,on time,\n'
-grades 0 '^ada_1,graded,20,.*\|bo_2,graded,17,.*\|cy_3,graded,17,' second --rubric two.json --submitted 2A=first.csv
+rubric=two.json grades 0 '^ada_1,graded,20,.*\|bo_2,graded,17,.*\|cy_3,graded,17,' second --submitted 2A=first.csv
 
 download=ds-lab2_submissions_2027_02_05_T_09_00_00
 put $download/ds-lab2-ada-a/raft.c
@@ -267,9 +267,9 @@ refuses 'bad.csv: .*16 MiB' --submitted bad.csv
 # Three days across the end of summer time have 73 hours.
 sed 's/2027-02-01T23:59:00-05:00/2027-11-05T23:59:00-04:00/' rubric.json >autumn.json
 say days.csv 'name,days\nzoë,3\n'
-autumn=(plain --rubric autumn.json --extensions days.csv --submitted '2027-11-08 23:30')
-grades 0 '^zoë,graded,10,' "${autumn[@]}" --zone America/New_York
-grades 0 '^zoë,graded,9,' "${autumn[@]}" --zone -05:00
+autumn=(plain --extensions days.csv --submitted '2027-11-08 23:30')
+rubric=autumn.json grades 0 '^zoë,graded,10,' "${autumn[@]}" --zone America/New_York
+rubric=autumn.json grades 0 '^zoë,graded,9,' "${autumn[@]}" --zone -05:00
 
 # ---- Only what can differ runs again ----
 

@@ -128,7 +128,7 @@ fact "the published report is kept as it was" $?
 old=$scratch/published/report.json
 appeal=(--impl "$scratch/class/bo" --rubric "$rubric")
 lab=$grades/programs/$(jq -r .build "$old")/raftlab shows 0 '^confirmed' appeal "$old" \
-    "${appeal[@]}" --rubric "$grades/rubrics/$(jq -r .rubric_hash "$old").json"
+    "${appeal[@]::2}" --rubric "$grades/rubrics/$(jq -r .rubric_hash "$old").json"
 shows 1 '^not confirmed' appeal "$old" "${appeal[@]}"
 jq '.build = "another"' "$old" >"$scratch/other.json"
 shows 2 '^cannot decide: graded by raftlab' appeal "$scratch/other.json" "${appeal[@]}"

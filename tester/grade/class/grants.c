@@ -91,7 +91,7 @@ static double free_days_of(const json_t *standing, const struct rubric *rubric)
 static void remark_on_extension(const struct origin *origin, const char *name,
                                 char *what)
 {
-    const char *own = origin->options->grade.extensions;
+    const char *own = origin->options->grade.extensions[0];
     char *text = text_of("the batch of %s gave %s, but this one does not; if "
                          "that should still apply, %s --extensions %s",
                          origin->path, what, own ? "add it to" : "pass it with",
@@ -132,7 +132,7 @@ static void compare_extensions(const struct origin *origin,
 static void compare_options(const struct origin *origin)
 {
     if (!json_object_get(origin->results, "extensions") &&
-        extensions_file(origin) && !origin->options->grade.extensions) {
+        extensions_file(origin) && !origin->options->grade.extensions[0]) {
         remark_once(origin, NULL,
                     text_of("the batch of %s had --extensions %s, but this one "
                             "has none; repeat the option if it should still "

@@ -146,11 +146,13 @@ static bool survives(const char *out, const char *option, const char *path)
 static bool inputs_survive(const struct options *options)
 {
     const char *out = options->grade.out;
-    bool ok = survives(out, "--extensions", options->grade.extensions) &&
-              survives(out, "--class", options->grade.class_list) &&
+    bool ok = survives(out, "--class", options->grade.class_list) &&
               survives(out, "--corrections", options->grade.corrections) &&
               (is_own_input(options, BOOK) ||
                survives(out, "--gradebook", options->grade.gradebook));
+    for (int i = 0; ok && i < options->grade.extensions_count; i++) {
+        ok = survives(out, "--extensions", options->grade.extensions[i]);
+    }
     for (int i = 0; ok && i < options->grade.submitted_count; i++) {
         const char *given = options->grade.submitted[i];
         const char *equals = strchr(given, '=');
@@ -171,7 +173,7 @@ static json_t *given_options(const struct options *options)
         {"--rubric", options->grade.rubric},
         {"--seal", options->grade.key},
         {"--submitted", has_times ? options->grade.submitted[0] : NULL},
-        {"--extensions", options->grade.extensions},
+        {"--extensions", options->grade.extensions[0]},
         {"--zone", options->grade.zone},
         {"--class", options->grade.class_list},
         {"--gradebook", options->grade.gradebook},

@@ -19,6 +19,7 @@ enum {
     OPTIONS_TIME_LIMIT_S_MAX = 86400,
     OPTIONS_MEMORY_MIB_MAX = 1 << 24,
     OPTIONS_DEPTH_MAX = 16,
+    OPTIONS_EXTENSIONS_MAX = 16,
     OPTIONS_SUBMITTED_MAX = 16,
     OPTIONS_KNOWN_MAX = 16,
     OPTIONS_STATES_MAX = 100000000,
@@ -103,7 +104,9 @@ struct options {
         const char *lab, *rubric, *course, *out, *key, *public_key;
         const char *submitted[OPTIONS_SUBMITTED_MAX]; /* [PART=]TIME or FILE */
         int submitted_count;
-        const char *extensions, *corrections, *class_list, *gradebook;
+        const char *extensions[OPTIONS_EXTENSIONS_MAX];
+        int extensions_count;
+        const char *corrections, *class_list, *gradebook;
         const char *column, *zone, *dates;
         const char *batch; /* appeal: the folder whose options apply */
         bool check;        /* batch: only unpack and compile */

@@ -1,0 +1,59 @@
+/* moves.c - where the inputs of a batch are after its folder has moved.
+ * Layer: tester/grade/class. See moves.h. */
+#include "tester/grade/class/moves.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+#include "tester/util/text.h"
+
+const char *moves_below(const char *path, const char *folder)
+{
+    size_t length = strlen(folder);
+    return strncmp(path, folder, length) == 0 &&
+                   (path[length] == '/' || !path[length])
+               ? path + length
+               : NULL;
+}
+
+/* If /a/term/grades is now /b/term/grades, then /a has become /b. An earlier
+ * release did not record that path, so the current folder stands in. */
+static struct places roots_of(const json_t *command, const char *folder)
+{
+    const char *before = member_text(command, "out");
+    const char *directory = member_text(command, "directory");
+    char *now = realpath(folder, NULL);
+
+    if (before[0] != '/' || !now) {
+        bool has_stayed = now && moves_below(now, directory);
+        char *here = has_stayed ? lab_xstrdup(directory) : getcwd(NULL, 0);
+        free(now);
+        return (struct places){lab_xstrdup(directory),
+                               here ? here : lab_xstrdup(".")};
+    }
+
+    struct places roots = {lab_xstrdup(before), now};
+    for (char *a, *b; (a = strrchr(roots.old, '/')) &&
+                      (b = strrchr(roots.moved, '/')) && strcmp(a, b) == 0;) {
+        *a = *b = '\0';
+    }
+    return roots;
+}
+
+struct places moves_places(const json_t *command, const char *folder,
+                           const char *path)
+{
+    const char *directory = member_text(command, "directory");
+    char *old = path[0] == '/' || !directory[0]
+                    ? lab_xstrdup(path)
+                    : text_of("%s/%s", directory, path);
+
+    struct places roots = roots_of(command, folder);
+    const char *rest = moves_below(old, roots.old);
+    char *moved = rest ? text_of("%s%s", roots.moved, rest) : lab_xstrdup(old);
+
+    free(roots.moved);
+    free(roots.old);
+    return (struct places){old, moved};
+}

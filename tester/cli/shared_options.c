@@ -260,6 +260,10 @@ const struct option_row records_options[] = OPT_LIST(
                "Gradescope's submission_metadata.json. Repeat the option to "
                "give a part its own times",
                .repeats = true),
+    OPT_TEXT("--previous", "DIR", grade.previous,
+             "the --out folder of the deadline before. Each test's first "
+             "passing time, the extensions and the free late days carry over "
+             "from the whole term; corrections do not"),
     OPT_CUSTOM("--extensions", "FILE", store_extensions,
                "a CSV file with the columns name, part, and days or until; "
                "repeat the option to apply several files",

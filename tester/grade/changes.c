@@ -119,6 +119,28 @@ static bool rounding_matters(const struct comparison *c)
            (apart > 0 || differs(c, is_late));
 }
 
+/* Apart from rounding, only lateness changes the points of a test that passes.
+ */
+static bool passed_both_times(const struct comparison *c, const json_t *row)
+{
+    size_t i = 0;
+    while (member_at(c->now, "tests", i) != row) {
+        i++;
+    }
+
+    const json_t *before = member_at(c->claim, "tests", i);
+    return member_is(row, "verdict", "pass") &&
+           member_is(before, "verdict", "pass") &&
+           fabs(member_number(row, "points_earned") -
+                member_number(before, "points_earned")) > 0.015;
+}
+
+static bool term_matters(const struct comparison *c)
+{
+    return rubric_last_deadline(&c->terms->rubric) != 0 &&
+           differs(c, passed_both_times);
+}
+
 static const struct {
     const char *since; /* as in the member "program" */
     bool (*matters)(const struct comparison *c);
@@ -145,6 +167,9 @@ static const struct {
      "the points of late tests are added up before they are rounded"},
     {"raftlab 0.7", log_size_matters,
      "the size of a service's saved log is checked throughout each test"},
+    {"raftlab 0.8", term_matters,
+     "a test counts from the first upload that passed it, the longest "
+     "extension of the term applies, and only late uploads spend free days"},
 };
 
 void changes_print(const struct terms *terms, const json_t *claim,

@@ -3,7 +3,7 @@
 #ifndef TESTER_GRADE_SHEET_H
 #define TESTER_GRADE_SHEET_H
 
-#include "tester/grade/standing.h"
+#include "tester/grade/lateness.h"
 
 enum mark_state {
     MARK_NOT_RUN,

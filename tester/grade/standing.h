@@ -18,12 +18,22 @@ enum { STANDING_ON_TIME = 1 };
  *     extension    likewise, seconds to add to the deadline
  *     extra_days   likewise, but each 86,400 of them are a calendar day
  *     zone         in which days are counted; without it, a day has 24 hours
- *     unearned     for each part whose time is that of an earlier upload: an
- *                  object with the names of the tests that this upload did not
- *                  pass, or true for all of them
+ *     deadline     the one that this upload is for; else the rubric's last
  *     late_days    the free late days that it has, in place of the rubric's
  *     corrections  a list; each has a "reason", and "points", "score" or
- *                  "accept" */
+ *                  "accept"
+ *     uploads      a list with one for each earlier batch of the term
+ *
+ * An earlier upload has the members from "submitted" to "late_days" that its
+ * own batch gave it, except for "zone", and these:
+ *
+ *     handed_in    true, unless that batch had nothing from these people
+ *     due, passed  objects with true for each item that it was the upload for,
+ *                  and for each that it passed
+ *     late_days_used, late_days_left
+ *                  one of them, if none of its items is graded now: the free
+ *                  days that the lab had used by then, or those that remained
+ */
 
 /* What makes a grade provisional until the staff accept it. */
 enum acceptance {
@@ -47,31 +57,13 @@ time_t standing_get(const json_t *standing, const char *member,
 void standing_set(json_t *standing, const char *member, const char *part,
                   time_t value);
 
-/* Set "unearned" for a part, and take over `tests`; NULL removes it. */
-void standing_set_unearned(json_t *standing, const char *part, json_t *tests);
+/* An item of the part that this one needs, if both are due together; or NULL.
+ * The times and extensions of that part then apply to this item, too. */
+const struct item *standing_due_with(const struct rubric *rubric,
+                                     const struct item *item);
 
-/* standing_get() for an item, which falls back to the part whose deadline it
- * shares, and then to all parts. */
-time_t standing_of_item(const json_t *standing, const char *member,
-                        const struct rubric *rubric, const struct item *item);
-
-struct lateness {
-    time_t submitted;  /* 0: unknown */
-    time_t deadline;   /* after any extension; 0: none */
-    int days;          /* begun since then, after the grace period */
-    int free_days;     /* those of them that cost nothing */
-    bool passed_later; /* the time of the earlier upload does not cover it */
-};
-
-/* Fill in one for each item, and return the number of free days left. */
-int standing_lateness(const json_t *standing, const struct rubric *rubric,
-                      struct lateness *of_items);
-
-/* An item has passed. If the earlier upload did not pass it, it now counts as
- * handed in with the rest, which may change the free days of other items, too.
- * Returns the number of free days left. */
-int standing_note_pass(const json_t *standing, const struct rubric *rubric,
-                       const struct item *item, struct lateness *of_items);
+/* The latest "late_days" of the term, borrowed. NULL: the rubric's apply. */
+const json_t *standing_late_days(const json_t *standing);
 
 /* Apply the corrections to the "score" of a report, and list them in it. */
 void standing_correct(const json_t *standing, json_t *report);

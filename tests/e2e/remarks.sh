@@ -2,7 +2,7 @@
 # group: tools
 # level: thorough
 # covers: tester/grade/remarks.* tester/grade/class/review.* tester/grade/class/outputs*
-# covers: tester/grade/class/grants.* tester/grade/class/records.c tester/grade/class/summary.c
+# covers: tester/grade/class/inherit.* tester/grade/class/records.c tester/grade/class/summary.c
 #
 # The terminal, index.html and grades.csv show the same remarks of a batch, and
 # students receive none of them.
@@ -68,20 +68,18 @@ second=(batch class --rubric rubric.json --submitted second.csv --submitted '2A=
 # not_carried <folder> <the submissions with that remark, as JSON>
 not_carried() { json_has "$1/.batch.json" "[.finished.remarks[] | select(.code == \"not-carried\").submissions] == $2"; }
 
-# Nothing is carried over, but the staff are told. Ada's extension is for another part.
+# Cy's extension carries over. Bob's correction does not, and the staff are told.
 shows 0 '' "${second[@]}" --out grades
 cp "$out" terminal
-json_has grades/.batch.json '[.finished.submissions[].score] == [50, 50, 48]'
-not_carried grades '[["bob"], ["cy"]]'
+json_has grades/.batch.json '[.finished.submissions[].score] == [50, 50, 50]'
+not_carried grades '[["bob"]]'
 remarked bob not-carried
-remarked cy not-carried
 expect 0 '^bob,.*--corrections' cat grades/grades.csv
-has '^cy,.*--extensions.*extensions.csv'
 
 printf '%s\n' name,days cy,1 >shorter.csv
 printf '%s\n' name,points,reason bob,1,appeal >other.csv
 shows 0 '' batch --again grades --extensions shorter.csv --corrections other.csv
-not_carried grades '[["bob"], ["cy"]]'
+not_carried grades '[["bob"]]'
 printf '%s\n' name,points,reason bob,-2,style >scaled.csv
 shows 0 '' batch --again grades --extensions extensions.csv --corrections scaled.csv
 not_carried grades '[]'
@@ -103,7 +101,8 @@ echo dee,2A,20 >>extensions.csv
 printf '%s\n' name,score,reason dee,20,illness >excused.csv
 shows 0 '' batch --again 'lab 2A' --out listed --class list.csv --corrections excused.csv
 shows 0 '' batch with-dee --rubric rubric.json --submitted 2027-02-15T12:00Z --submitted 2A=listed/grades.csv --out late
-not_carried late '[["dee"], ["dee"]]'
+not_carried late '[["dee"]]'
+json_has late/reports/dee/report.json '.score == 50'
 sed -i '$d' extensions.csv
 
 # Eve is new. The advice on her time must leave the times of the others in place.

@@ -14,6 +14,7 @@ struct ledger {
     const struct rubric *rubric;
     struct time_hints hints;
     bool is_whole_class; /* so a row that fits nobody is worth a word */
+    time_t deadline;     /* see ledger_deadline() */
 };
 
 /* part: the one that the whole file is about, or "". */
@@ -30,5 +31,11 @@ bool ledger_add_timed_parts(const struct rubric *rubric, const char *path,
 /* The rubric's own spelling of a part, graded now or not; NULL if it has no
  * such part. The result is borrowed from the rubric. */
 const char *ledger_part(const struct rubric *rubric, const char *name);
+
+/* The deadline that a batch with this list of NAMES is for, or 0. A part brings
+ * along those that need it, which may be due later and do not count. `graded`
+ * is the set of the names of its items, or NULL for all of the rubric's. */
+time_t ledger_deadline(const struct rubric *rubric, const json_t *names,
+                       const json_t *graded);
 
 #endif

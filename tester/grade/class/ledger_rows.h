@@ -1,5 +1,5 @@
 /* ledger_rows.h - goes through the rows of one of the staff's tables, and finds
- * the people that they mean. For ledger.c and grants.c.
+ * the people that they mean. For ledger.c and inherit.c.
  * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
  * that return false have printed why. */
 #ifndef TESTER_GRADE_CLASS_LEDGER_ROWS_H
@@ -48,11 +48,15 @@ char *reading_own_cell(const struct reading *r, int column);
 /* The items of such a cell; the caller owns the list. */
 json_t *reading_list(const struct reading *r, int column);
 
+/* Parse a time or "on time", and blame the current row if it is neither. */
+bool reading_time(const struct reading *r, const char *text, time_t *when);
+
 /* That of the current person's submission, if there is one. It is borrowed. */
 json_t *reading_standing(const struct reading *r);
 
 /* Set a member of that standing. One person must not get two values; of a
- * team's, the largest counts. */
+ * team's, the largest counts. So does the longest extension of several files.
+ */
 bool reading_give(struct reading *r, const char *member, const char *part,
                   time_t value);
 bool reading_give_time(struct reading *r, const char *member, const char *part,

@@ -174,6 +174,7 @@ static json_t *given_options(const struct options *options)
         {"--seal", options->grade.key},
         {"--submitted", has_times ? options->grade.submitted[0] : NULL},
         {"--extensions", options->grade.extensions[0]},
+        {"--previous", options->grade.previous},
         {"--zone", options->grade.zone},
         {"--class", options->grade.class_list},
         {"--gradebook", options->grade.gradebook},

@@ -95,9 +95,9 @@ struct results results_begin(const struct terms *terms)
     terms_stamp(terms, stamp);
 
     struct results results = {out, results_read(out),
-                              json_pack("{s:o, s:{}, s:{}, s:{}}", "terms",
-                                        stamp, "submissions", "people",
-                                        "extensions")};
+                              json_pack("{s:o, s:{}, s:{}, s:{}, s:{}}",
+                                        "terms", stamp, "submissions", "people",
+                                        "extensions", "times")};
     if (member_flag(results.last, "is_estimate")) {
         remark(REMARK_INPUT, NULL,
                "an earlier release left a batch in %s unfinished, so scores "
@@ -184,6 +184,20 @@ static void add_extensions(struct results *results, const json_t *row,
     json_decref(granted);
 }
 
+/* A report does not tell the staff's times from inherited ones. */
+static void add_part_times(struct results *results, const json_t *row,
+                           const json_t *standing)
+{
+    json_t *times = json_object();
+    json_object_update(times, json_object_get(standing, "submitted"));
+    json_object_del(times, "");
+    if (json_object_size(times) > 0) {
+        json_object_set(json_object_get(results->now, "times"),
+                        member_text(row, "submission"), times);
+    }
+    json_decref(times);
+}
+
 void results_add_person(struct results *results, const struct person *person,
                         const json_t *row)
 {
@@ -206,9 +220,9 @@ void results_add_person(struct results *results, const struct person *person,
     }
     free(key);
 
-    add_extensions(results, row,
-                   person->student ? person->student->standing
-                                   : person->standing);
+    const json_t *standing = roster_standing(person);
+    add_extensions(results, row, standing);
+    add_part_times(results, row, standing);
 }
 
 /* Their scores are kept, since a submission may come back. */

@@ -14,6 +14,7 @@
  *     people       by "ID/NAME": the score that a personal correction gave
  *     extensions   by the "submission" of a row of grades.csv: the members of
  *                  its standing (standing.h) that extend a deadline
+ *     times        likewise: the times that this batch gave to single parts
  *     remarks      as in remarks.h
  *     is_estimate  they were taken from the reports of an earlier release,
  *                  whose last batch did not finish */

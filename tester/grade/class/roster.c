@@ -39,6 +39,11 @@ struct person *roster_add_person(struct roster *roster, struct student *student,
     return person;
 }
 
+json_t *roster_standing(const struct person *person)
+{
+    return person->student ? person->student->standing : person->standing;
+}
+
 static void student_free(struct student *student)
 {
     free(student->name);

@@ -58,6 +58,9 @@ struct person *roster_add_person(struct roster *roster, struct student *student,
 void roster_replace(struct roster *roster, struct student *old,
                     struct student *kept);
 
+/* That of the person's submission, if there is one. It is borrowed. */
+json_t *roster_standing(const struct person *person);
+
 void roster_sort(struct roster *roster);
 
 /* In a sorted roster. NULL: there is none of this name. */

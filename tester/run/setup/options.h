@@ -107,6 +107,7 @@ struct options {
         const char *extensions[OPTIONS_EXTENSIONS_MAX];
         int extensions_count;
         const char *corrections, *class_list, *gradebook;
+        const char *previous; /* the folder of the batch before this one */
         const char *column, *zone, *dates;
         const char *batch; /* appeal: the folder whose options apply */
         bool check;        /* batch: only unpack and compile */

@@ -33,7 +33,8 @@ void worker_add(struct worker *worker, const char *format, ...)
 static _Noreturn void execute(const struct worker *worker)
 {
     static const char *const variables[] = {
-        CAGE_PROMISE, "CC", "CXX", "TMPDIR", "LD_LIBRARY_PATH", "ASAN_OPTIONS",
+        CAGE_PROMISE,      "CC",           "CXX", "PATH", "TMPDIR",
+        "LD_LIBRARY_PATH", "ASAN_OPTIONS",
     };
     char *environment[sizeof(variables) / sizeof(variables[0]) + 1] = {NULL};
     size_t count = 0;

@@ -83,6 +83,7 @@ struct options {
         bool server_given;
     } variable;
     bool weak_cage;      /* grade even without a filter of system calls */
+    bool own_code;       /* compile it even if this machine has no cage */
     bool whole, quiet;   /* lincheck: not key by key; verdicts only */
     bool untyped;        /* lincheck: 3 equals "3" */
     bool all_keys;       /* lincheck: do not stop at a violation */

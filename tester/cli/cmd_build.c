@@ -41,7 +41,7 @@ static const struct option_row option_rows[] = OPT_LIST(
              "also load the plug-in as a grade does; if that fails, the exit "
              "status is 1"),
     OPT_WORD("--cage", "weak", weak_cage,
-             "compile even where no sandbox is available"),
+             "compile even where no sandbox works"),
     OPT_ALSO(rubric_options));
 
 const struct command command_build = {
@@ -51,7 +51,7 @@ const struct command command_build = {
     .about =
         "Compiles a solution in the cage (a sandbox), so that it can neither "
         "include other files of this machine nor fill its memory or disk. The "
-        "environment variables CC and CXX name compilers in /usr/bin.\n\n"
+        "environment variables CC and CXX name the compilers.\n\n"
         "It chooses the files as a grade does (docs/submissions.md), and lists "
         "them. If the submission holds several labs, name one with --lab or "
         "--rubric. A single FILE.c sees no other file. The exit status is 1 if "

@@ -11,10 +11,12 @@
 #include <unistd.h>
 
 #include "tester/run/cage/compile.h"
+#include "tester/run/cage/compiler.h"
 #include "tester/run/cage/survey.h"
 #include "tester/run/setup/checkup.h"
 #include "tester/util/program_path.h"
 #include "tester/util/shell_limits.h"
+#include "tester/util/text.h"
 
 enum health {
     GOOD,
@@ -68,9 +70,15 @@ static bool check_compiler(void)
 {
     char *root = program_root();
     bool there = has_lab_headers(root);
-    bool good = row(in_path("cc") ? GOOD : BAD, "compiler",
-                    in_path("cc") ? "cc is in PATH" : "there is no cc in PATH",
+    char *driver = compiler_find(false);
+    char *what = driver
+                     ? text_of("%s is %s", compiler_named(false), driver)
+                     : text_of("there is no %s in PATH", compiler_named(false));
+    bool good = row(driver ? GOOD : BAD, "compiler", what,
                     "apt-get install gcc libc6-dev");
+    free(what);
+    free(driver);
+
     good &= row(there ? GOOD : BAD, "headers", root,
                 "raftapi/raftapi.h is not there: this program was moved away "
                 "from its sources");
@@ -252,7 +260,7 @@ static bool check_step(enum checkup_step step, const struct checkup *result)
     if (!result->works) {
         return row(BAD, name, result->why, rows[step].advice);
     }
-    if (step == CHECKUP_BUILD && !compile_cage_text()) {
+    if (step == CHECKUP_BUILD && !compile_has_cage()) {
         return row(LACKING, name, "raftlab compiles it too, but in no cage",
                    "only grading other people's sources needs one");
     }

@@ -89,8 +89,7 @@ shows 0 '^sample: the skeleton earns 40 of 100 points \(second 40\) with one see
 
 # ---- make handin, with a compiler that a grade does not use ----
 
-printf '#!/bin/sh\nexec cc "$@"\n' >my-cc && chmod +x my-cc
-handin() { CC=$scratch/my-cc make -s -C h/sample handin "$@"; }
+handin() { CC='cc -O1' make -s -C h/sample handin "$@"; }
 expect 0 '^Hand in sample/handin/sample.zip$' handin
 has 'so your compiler is used'
 printf '#include <sys/socket.h>\nint probe(void) { return socket(AF_UNIX, SOCK_STREAM, 0); }\n' >h/sample/more.c
@@ -100,7 +99,7 @@ echo 'int size = SIZE;' >h/sample/more.c
 expect 2 'could not compile or load this' handin CFLAGS=-DSIZE=1
 rm h/sample/more.c
 "$lab" new --lab lock mine >/dev/null
-CC=$scratch/my-cc expect 0 '^Hand in lock/' make -s -C mine/lock handin
+CC='cc -O1' expect 0 '^Hand in lock/' make -s -C mine/lock handin
 
 # ---- A handout that is checked again ----
 

@@ -20,7 +20,7 @@ static struct options to_build(const struct options *options)
                             .names = &options->impl,
                             .name_count = 1,
                             .grade = options->grade,
-                            .weak_cage = true,
+                            .own_code = true,
                             .quiet = true};
 }
 

@@ -20,17 +20,22 @@
 #include "tester/util/text.h"
 #include "tester/util/wall_clock.h"
 
-const char *compile_cage_text(void)
+bool compile_has_cage(void)
+{
+    return cage_has(CAGE_BUBBLEWRAP) || cage_has(CAGE_LANDLOCK);
+}
+
+const char *compile_cage_text(enum compile_cage cage)
 {
     static char text[256];
     static const enum cage_part_id spaces[] = {CAGE_PID_NS, CAGE_NET_NS,
                                                CAGE_IPC_NS};
     size_t count;
-    if (cage_has(CAGE_BUBBLEWRAP)) {
+    if (cage == COMPILE_BUBBLEWRAP) {
         return "a cage of bubblewrap";
     }
-    if (!cage_has(CAGE_LANDLOCK)) {
-        return NULL;
+    if (cage == COMPILE_UNCAGED) {
+        return "no cage";
     }
     const struct cage_part *parts = cage_survey(&count);
     size_t used = (size_t)snprintf(text, sizeof(text), "a cage of landlock");
@@ -41,7 +46,8 @@ const char *compile_cage_text(void)
         }
     }
     snprintf(text + used, sizeof(text) - used, " (no bubblewrap: %s)",
-             parts[CAGE_BUBBLEWRAP].why);
+             parts[CAGE_BUBBLEWRAP].stands ? "the compiler fails in it"
+                                           : parts[CAGE_BUBBLEWRAP].why);
     return text;
 }
 
@@ -77,26 +83,22 @@ static void take(struct stream *stream)
     stream->used += taken;
 }
 
-/* Until both streams end. */
+/* Until the stream ends. */
 static enum compile_end follow(const struct compile_job *job,
-                               struct stream *streams)
+                               struct stream *stream)
 {
     enum { LOOK_MS = 100 }; /* at the flag, which a signal may set before */
     double end = wall_s() + COMPILE_LIMIT_S;
-    while (streams[0].fd >= 0 || streams[1].fd >= 0) {
-        struct pollfd ready[] = {{streams[0].fd, POLLIN, 0},
-                                 {streams[1].fd, POLLIN, 0}};
-        int count = poll(ready, 2, LOOK_MS);
+    while (stream->fd >= 0) {
+        int count = poll(&(struct pollfd){stream->fd, POLLIN, 0}, 1, LOOK_MS);
         if (*job->stop) {
             return COMPILE_STOPPED;
         }
         if (wall_s() > end) {
             return COMPILE_TOO_LONG;
         }
-        for (int i = 0; i < 2 && count > 0; i++) {
-            if (ready[i].revents != 0) {
-                take(&streams[i]);
-            }
+        if (count > 0) {
+            take(stream);
         }
     }
     return COMPILE_DONE;
@@ -118,22 +120,25 @@ static void end_text(struct stream *messages)
 
 /* ---- The process --------------------------------------------------------*/
 
-/* Only the standard descriptors and that of the output are left. */
-static _Noreturn void child(const struct compile_job *job, int messages,
-                            int output)
+/* A job in one of the cages. */
+struct attempt {
+    const struct compile_job *job;
+    const struct compiler_needs *needs;
+    enum compile_cage cage;
+};
+
+/* Only the standard descriptors are left. */
+static _Noreturn void child(struct attempt attempt, int messages)
 {
     int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     setpgid(0, 0);
-    /* First out of the way of the numbers to be taken. */
-    output = fcntl(output, F_DUPFD_CLOEXEC, COMPILE_OUTPUT_FD + 1);
-    if (nothing < 0 || output < 0 || dup2(messages, STDOUT_FILENO) < 0 ||
+    if (nothing < 0 || dup2(messages, STDOUT_FILENO) < 0 ||
         dup2(messages, STDERR_FILENO) < 0 || dup2(nothing, STDIN_FILENO) < 0 ||
-        dup2(output, COMPILE_OUTPUT_FD) < 0 ||
-        !descriptors_close_from(COMPILE_OUTPUT_FD + 1)) {
+        !descriptors_close_from(STDERR_FILENO + 1)) {
         perror("setting up descriptors");
-        _exit(1);
+        _exit(COMPILE_NOT_STARTED);
     }
-    compile_enter(job);
+    compile_enter(attempt.job, attempt.needs, attempt.cage);
 }
 
 static bool mentions(const struct stream *messages, const char *words)
@@ -168,32 +173,21 @@ static bool was_killed(int status, const struct stream *messages)
     return was;
 }
 
-static enum compile_end run(const struct compile_job *job,
-                            struct stream *messages, struct stream *output)
+static enum compile_end run(struct attempt attempt, struct stream *messages)
 {
     int said[2];
-    int made[2];
     int status = 0;
     if (pipe2(said, O_CLOEXEC) != 0) {
         return COMPILE_BROKEN;
     }
-    if (pipe2(made, O_CLOEXEC) != 0) {
-        close(said[0]);
-        close(said[1]);
-        return COMPILE_BROKEN;
-    }
     pid_t pid = fork();
     if (pid == 0) {
-        child(job, said[1], made[1]);
+        child(attempt, said[1]);
     }
     close(said[1]);
-    close(made[1]);
-    struct stream streams[] = {*messages, *output};
-    streams[0].fd = said[0];
-    streams[1].fd = made[0];
-    enum compile_end end = follow(job, streams);
-    *messages = streams[0];
-    *output = streams[1];
+
+    messages->fd = said[0];
+    enum compile_end end = follow(attempt.job, messages);
     if (pid < 0) {
         return COMPILE_BROKEN;
     }
@@ -202,7 +196,8 @@ static enum compile_end run(const struct compile_job *job,
     }
     while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
     }
-    if (end == COMPILE_DONE && output->used == 0) {
+    if (end == COMPILE_DONE && WIFEXITED(status) &&
+        WEXITSTATUS(status) == COMPILE_NOT_STARTED) {
         return COMPILE_BROKEN;
     }
     if (end != COMPILE_DONE || status == 0) {
@@ -214,17 +209,22 @@ static enum compile_end run(const struct compile_job *job,
     return ran_out_of_room(messages) ? COMPILE_NO_ROOM : COMPILE_REFUSED;
 }
 
-static enum compile_end compile_once(const struct compile_job *job,
+static bool take_output(const struct private_copy *copy,
+                        struct compile_result *result)
+{
+    struct bytes output;
+    bool is_read = private_copy_read_output(copy, COMPILE_OUTPUT, &output);
+    result->output = output.data;
+    result->output_bytes = output.size;
+    return is_read;
+}
+
+static enum compile_end compile_once(struct attempt attempt,
                                      struct compile_result *result)
 {
-    const size_t kib = 1024;
-    struct stream messages = {.fd = -1, .room = COMPILE_MESSAGE_KIB * kib};
-    struct stream output = {.fd = -1, .room = COMPILE_FILE_MIB * kib * kib + 1};
-    *result = (struct compile_result){.output = NULL};
-    if (!compile_cage_text() && !job->trusted) { /* surveys before the fork */
-        return COMPILE_NO_CAGE;
-    }
-    cage_has(CAGE_SECCOMP);
+    const struct compile_job *job = attempt.job;
+    struct stream messages = {.fd = -1, .room = COMPILE_MESSAGE_KIB << 10};
+    *result = (struct compile_result){.cage = attempt.cage};
 
     /* No compiler finds what an earlier one has written. */
     if (mkdir(job->copy->output, 0700) != 0) {
@@ -232,7 +232,10 @@ static enum compile_end compile_once(const struct compile_job *job,
             text_of("cannot make %s: %s\n", job->copy->output, strerror(errno));
         return COMPILE_BROKEN;
     }
-    enum compile_end end = run(job, &messages, &output);
+    enum compile_end end = run(attempt, &messages);
+    if (end == COMPILE_DONE && !take_output(job->copy, result)) {
+        end = COMPILE_BROKEN;
+    }
     remove_folder(job->copy->output);
 
     if (messages.used > 0) {
@@ -240,13 +243,6 @@ static enum compile_end compile_once(const struct compile_job *job,
         result->messages = (char *)messages.bytes;
         result->messages_cut = messages.cut;
         private_copy_name_originals(job->copy, result->messages);
-    }
-    if (end == COMPILE_DONE) { /* behind the byte that says "started" */
-        result->output_bytes = output.used - 1;
-        memmove(output.bytes, output.bytes + 1, result->output_bytes);
-        result->output = output.bytes;
-    } else {
-        free(output.bytes);
     }
     return end;
 }
@@ -257,9 +253,10 @@ static enum compile_end compile_once(const struct compile_job *job,
  * them, so that none of them can stand in for a header that it includes.
  * <errno.h> needs the kernel's headers, which may lie apart from those of libc.
  */
-static enum compile_end compile_known_good(const struct compile_job *job,
+static enum compile_end compile_known_good(struct attempt attempt,
                                            struct compile_result *result)
 {
+    const struct compile_job *job = attempt.job;
     const char *source = job->is_cxx ? "#include <raftapi/raftapi.hpp>\n"
                                      : "#include <errno.h>\n"
                                        "#include <pthread.h>\n"
@@ -278,7 +275,8 @@ static enum compile_end compile_known_good(const struct compile_job *job,
 
     struct compile_job trial = *job;
     trial.command = command.at;
-    enum compile_end end = compile_once(&trial, result);
+    attempt.job = &trial;
+    enum compile_end end = compile_once(attempt, result);
 
     free(command.at);
     return end;
@@ -291,16 +289,16 @@ static bool blames_sources(enum compile_end end)
 
 /* A missing assembler or library, a damaged header, or a cage that hides too
  * much also makes the compiler fail. */
-enum compile_end compile(const struct compile_job *job,
-                         struct compile_result *result)
+static enum compile_end compile_in_cage(struct attempt attempt,
+                                        struct compile_result *result)
 {
-    enum compile_end end = compile_once(job, result);
+    enum compile_end end = compile_once(attempt, result);
     if (!blames_sources(end)) {
         return end;
     }
 
     struct compile_result trial;
-    enum compile_end trial_end = compile_known_good(job, &trial);
+    enum compile_end trial_end = compile_known_good(attempt, &trial);
     if (trial_end == COMPILE_DONE) {
         compile_result_free(&trial);
         return end;
@@ -311,6 +309,44 @@ enum compile_end compile(const struct compile_job *job,
     compile_result_free(result);
     *result = trial;
     return blames_sources(trial_end) ? COMPILE_BROKEN : trial_end;
+}
+
+static bool may_try(struct attempt attempt)
+{
+    if (attempt.cage == COMPILE_UNCAGED) {
+        return attempt.job->trust == TRUST_IF_NO_CAGE_WORKS ||
+               (attempt.job->trust == TRUST_IF_NO_CAGE_EXISTS &&
+                !compile_has_cage());
+    }
+    return !attempt.needs->problem &&
+           cage_has(attempt.cage == COMPILE_BUBBLEWRAP ? CAGE_BUBBLEWRAP
+                                                       : CAGE_LANDLOCK);
+}
+
+enum compile_end compile(const struct compile_job *job,
+                         struct compile_result *result)
+{
+    *result = (struct compile_result){.output = NULL};
+    if (!compile_has_cage() && job->trust == TRUST_NEVER) {
+        return COMPILE_NO_CAGE;
+    }
+    cage_has(CAGE_SECCOMP); /* surveys before the fork */
+
+    struct compiler_needs needs = compiler_needs_of(job);
+    result->messages = needs.problem ? lab_xstrdup(needs.problem) : NULL;
+
+    enum compile_end end = *job->stop ? COMPILE_STOPPED : COMPILE_BROKEN;
+    for (int cage = 0; cage <= COMPILE_UNCAGED && end == COMPILE_BROKEN;
+         cage++) {
+        struct attempt attempt = {job, &needs, (enum compile_cage)cage};
+        if (may_try(attempt)) {
+            compile_result_free(result);
+            end = compile_in_cage(attempt, result);
+        }
+    }
+
+    compiler_needs_free(&needs);
+    return end;
 }
 
 void compile_result_free(struct compile_result *result)

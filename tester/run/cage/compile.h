@@ -4,7 +4,7 @@
  * What a source includes (#include, .incbin) becomes part of the plug-in and of
  * the compiler's messages, so a source could carry away any file that the
  * compiler can read. Here it reads a private copy of the given files, and the
- * folders of the system in which compilers, their headers and libraries lie; it
+ * programs, headers and libraries that it has asked for (compiler_needs.h); it
  * writes to memory or to a folder of its own, has no network and an environment
  * of three variables, and ends after limits on time, memory and output. */
 #ifndef TESTER_RUN_CAGE_COMPILE_H
@@ -26,12 +26,23 @@ enum {
     COMPILE_MESSAGE_KIB = 64   /* messages; the rest is left out */
 };
 
+/* In the order in which they are tried. */
+enum compile_cage { COMPILE_BUBBLEWRAP, COMPILE_LANDLOCK, COMPILE_UNCAGED };
+
+/* When may the compiler run without a cage? */
+enum compile_trust {
+    TRUST_NEVER,
+    TRUST_IF_NO_CAGE_EXISTS,
+    TRUST_IF_NO_CAGE_WORKS,
+};
+
 /* The command names each source and header through PRIVATE_COPY_LINK. */
 struct compile_job {
     const struct private_copy *copy; /* has the labs' headers, too */
     bool is_cxx;                     /* the language of the compiler */
-    bool trusted;                    /* compile even if there is no cage */
-    const char *const *command;      /* ends with NULL; -o is added */
+    enum compile_trust trust;
+    const char *const *hidden;  /* real paths that no cage may show, and NULL */
+    const char *const *command; /* ends with NULL; -o is added */
     size_t flag_count; /* its first words: the compiler and its flags */
     const volatile sig_atomic_t *stop; /* ends it when this is not 0 */
 };
@@ -52,15 +63,20 @@ struct compile_result {
     size_t output_bytes;
     char *messages; /* name the originals; quotes sources, so clean it */
     bool messages_cut;
+    enum compile_cage cage; /* in which that happened */
 };
 
-/* What the cage is made of here, and what is missing, in words that complete
- * "compiled in". NULL: neither bubblewrap nor Landlock stands. */
-const char *compile_cage_text(void);
+/* Does bubblewrap or Landlock stand? */
+bool compile_has_cage(void);
+
+/* What a cage is made of here, and what is missing, in words that complete
+ * "compiled in". The next call may overwrite them. */
+const char *compile_cage_text(enum compile_cage cage);
 
 /* Compile, and wait for it. The end is COMPILE_REFUSED or COMPILE_TOO_LONG only
  * if a correct file then compiles with the same flags, from the same copy and
- * in the same cage. Free the result in any case. */
+ * in the same cage. Otherwise the next cage is tried. Free the result in any
+ * case. */
 enum compile_end compile(const struct compile_job *job,
                          struct compile_result *result);
 void compile_result_free(struct compile_result *result);

@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
-#include <glob.h>
 #include <linux/landlock.h>
 #include <sched.h>
 #include <seccomp.h>
@@ -20,41 +19,21 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "base/descriptors.h"
 #include "tester/run/cage/kernel.h"
 #include "tester/run/cage/survey.h"
 #include "tester/util/append.h"
-
-/* Where compilers, their headers and libraries lie. Not all of /usr/lib: the
- * reference solutions may be installed there. Since Debian 13, <asm/errno.h>
- * and the kernel's other headers for a processor are links into
- * /usr/lib/linux/uapi. */
-static const char *const system_folders[] = {
-    "/usr/bin",         "/usr/include",          "/usr/lib64",
-    "/usr/lib/gcc",     "/usr/lib/clang",        "/usr/lib/llvm-*",
-    "/usr/libexec/gcc", "/usr/lib/*-linux-gnu*", "/usr/lib/linux/uapi",
-};
+#include "tester/util/text.h"
 
 static _Noreturn void give_up(const char *what)
 {
     dprintf(STDERR_FILENO, "%s: %s\n", what, strerror(errno));
-    _exit(1);
+    _exit(COMPILE_NOT_STARTED);
 }
 
 static void must(bool ok, const char *what)
 {
     if (!ok) {
         give_up(what);
-    }
-}
-
-static void find_system_folders(glob_t *found)
-{
-    size_t count = sizeof(system_folders) / sizeof(system_folders[0]);
-    for (size_t i = 0; i < count; i++) {
-        int error =
-            glob(system_folders[i], i > 0 ? GLOB_APPEND : 0, NULL, found);
-        must(error == 0 || error == GLOB_NOMATCH, "looking for compilers");
     }
 }
 
@@ -119,129 +98,192 @@ static scmp_filter_ctx make_filter(void)
 
 /* ---- The command --------------------------------------------------------*/
 
-/* The limit on processes counts those of the user; in a user namespace, which
- * bubblewrap makes, only those in there: so it is set behind that door. */
-static void add_command(struct word_list *arguments,
-                        const struct compile_job *job)
+static void add_all(struct word_list *arguments, const char *const *words)
 {
-    static const char script[] =
-        "[ -z \"$PROCESSES\" ] || case $BASH_VERSION in"
-        " '') ulimit -p $PROCESSES;; *) ulimit -u $PROCESSES;; esac;"
-        " printf x >&3;"
-        " \"$@\" -o \"$TMPDIR/plugin.so\" 3>&- && cat \"$TMPDIR/plugin.so\" "
-        ">&3";
-    words_add(arguments, "/bin/sh");
-    words_add(arguments, "-c");
-    words_add(arguments, script);
-    words_add(arguments, "sh");
-    for (size_t i = 0; job->command[i]; i++) {
-        words_add(arguments, job->command[i]);
+    for (; *words; words++) {
+        words_add(arguments, *words);
     }
 }
 
-static _Noreturn void execute(struct word_list *arguments, const char *scratch,
-                              bool own_users)
+#define ADD(arguments, ...)                                                    \
+    add_all(arguments, (const char *[]){__VA_ARGS__, NULL})
+
+/* Run the compiler, behind the arguments that are there already. */
+static _Noreturn void execute(struct word_list *arguments,
+                              const struct compile_job *job, const char *output,
+                              char *const *environment)
 {
-    char folder[4096];
-    char processes[32] = "PROCESSES=";
-    char path[] = "PATH=/usr/bin:/bin";
-    char *environment[] = {path, folder, processes, NULL};
-    snprintf(folder, sizeof(folder), "TMPDIR=%s", scratch);
-    if (own_users) {
-        snprintf(processes, sizeof(processes), "PROCESSES=%d",
-                 COMPILE_PROCESSES);
-    }
+    add_all(arguments, job->command);
+    ADD(arguments, "-o", text_of("%s/" COMPILE_OUTPUT, output));
     execve(arguments->at[0], (char *const *)arguments->at, environment);
     give_up(arguments->at[0]);
 }
 
-/* Return in a new process, which takes all others with it when it ends: it will
- * be bubblewrap, or the first of a pid namespace. This one waits for it. If
- * raftlab dies, it ends it, and removes the folder in raftlab's place. */
-static void start_first_process(const char *scratch)
+/* This limit counts all processes of the user, unless it is set after the
+ * process has entered a user namespace. 0 means this process. */
+static bool limit_processes(pid_t pid)
 {
-    int status = 0;
-    sigset_t wanted;
-    sigset_t before;
-    sigemptyset(&wanted);
-    sigaddset(&wanted, SIGCHLD);
-    sigaddset(&wanted, SIGTERM);
+    struct rlimit limits;
+    if (getrlimit(RLIMIT_NPROC, &limits) != 0) {
+        return false;
+    }
+
+    if (limits.rlim_max > COMPILE_PROCESSES) {
+        limits.rlim_max = COMPILE_PROCESSES;
+    }
+    limits.rlim_cur = limits.rlim_max;
+    return prlimit(pid, RLIMIT_NPROC, &limits, NULL) == 0;
+}
+
+static sigset_t awaited_signals(void)
+{
+    sigset_t signals;
+    sigemptyset(&signals);
+    sigaddset(&signals, SIGCHLD);
+    sigaddset(&signals, SIGTERM);
+    return signals;
+}
+
+/* Fork a process that takes all others with it when it ends: it will be
+ * bubblewrap, or the first of a pid namespace. */
+static pid_t start_first_process(void)
+{
+    sigset_t wanted = awaited_signals(), before;
     sigprocmask(SIG_BLOCK, &wanted, &before);
     must(prctl(PR_SET_PDEATHSIG, SIGTERM) == 0, "PR_SET_PDEATHSIG");
+
     pid_t pid = fork();
     must(pid >= 0, "starting a process");
     if (pid == 0) {
         sigprocmask(SIG_SETMASK, &before, NULL);
         must(prctl(PR_SET_PDEATHSIG, SIGKILL) == 0, "PR_SET_PDEATHSIG");
-        return;
     }
-    /* The readers of the pipes wait until every writer has closed them. */
-    must(descriptors_close_from(STDIN_FILENO), "closing descriptors");
+    return pid;
+}
+
+/* Return its exit status as a shell would. If raftlab dies, end it, and remove
+ * the folder in raftlab's place. */
+static int await_first_process(pid_t pid, const char *scratch)
+{
+    sigset_t wanted = awaited_signals();
     bool orphan = sigwaitinfo(&wanted, NULL) == SIGTERM;
     if (orphan) {
         kill(pid, SIGKILL);
     }
+
+    int status = 0;
     waitpid(pid, &status, 0);
     if (orphan) {
         remove_folder(scratch);
     }
-    _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 128 + SIGKILL);
+    return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + SIGKILL;
 }
 
 /* ---- Bubblewrap ---------------------------------------------------------*/
 
-static void add_readable(struct word_list *arguments, const char *folder)
+static void add_view(struct word_list *arguments, const struct file_view *view)
 {
-    words_add(arguments, "--ro-bind");
-    words_add(arguments, folder);
-    words_add(arguments, folder);
+    for (size_t i = 0; i < view->count; i++) {
+        const struct view_entry *entry = &view->at[i];
+        if (file_view_tree_above(view, entry->path)) {
+            continue;
+        }
+
+        if (entry->kind == VIEW_LINK) {
+            ADD(arguments, "--symlink", entry->target, entry->path);
+        } else if (entry->kind == VIEW_FILE || entry->kind == VIEW_TREE) {
+            ADD(arguments, "--ro-bind", entry->path, entry->path);
+        } else {
+            ADD(arguments, "--dir", entry->path);
+        }
+    }
+}
+
+static void add_descriptor(struct word_list *arguments, const char *option,
+                           int fd)
+{
+    must(fcntl(fd, F_SETFD, 0) == 0, option);
+    ADD(arguments, option, text_of("%d", fd));
 }
 
 static void add_filter(struct word_list *arguments)
 {
-    static char number[16];
     int fd = memfd_create("filter", 0);
     must(fd >= 0 && seccomp_export_bpf(make_filter(), fd) == 0 &&
              lseek(fd, 0, SEEK_SET) == 0,
          "compiling a seccomp filter");
-    snprintf(number, sizeof(number), "%d", fd);
-    words_add(arguments, "--seccomp");
-    words_add(arguments, number);
+    add_descriptor(arguments, "--seccomp", fd);
 }
 
 /* Its root is an empty file system in memory, to which the compiler writes. */
-static _Noreturn void enter_bubblewrap(const struct compile_job *job)
+static _Noreturn void execute_bubblewrap(const struct compile_job *job,
+                                         const struct compiler_needs *needs,
+                                         int reports, int gate)
 {
-    static const char *const beginning[] = {
-        CAGE_BWRAP, "--unshare-all", "--die-with-parent", "--symlink",
-        "usr/bin",  "/bin",          "--symlink",         "usr/lib",
-        "/lib",     "--symlink",     "usr/lib64",         "/lib64",
-        "--dir",    "/tmp",
-    };
+    static const char output[] = "/.raftlab-output";
     struct word_list arguments = {NULL, 0};
-    glob_t folders;
-    start_first_process(job->copy->scratch);
-    for (size_t i = 0; i < sizeof(beginning) / sizeof(beginning[0]); i++) {
-        words_add(&arguments, beginning[i]);
-    }
-    find_system_folders(&folders);
-    for (size_t i = 0; i < folders.gl_pathc; i++) {
-        add_readable(&arguments, folders.gl_pathv[i]);
-    }
-#ifdef __aarch64__ /* its dynamic linker is in none of these folders */
-    words_add(&arguments, "--ro-bind");
-    words_add(&arguments, "/lib/ld-linux-aarch64.so.1");
-    words_add(&arguments, "/usr/lib/ld-linux-aarch64.so.1");
-#endif
-    add_readable(&arguments, job->copy->files);
+    ADD(&arguments, CAGE_BWRAP, "--unshare-all", "--die-with-parent");
+    add_descriptor(&arguments, "--json-status-fd", reports);
+    add_descriptor(&arguments, "--block-fd", gate);
     if (cage_has(CAGE_SECCOMP)) {
         add_filter(&arguments);
     }
-    words_add(&arguments, "--chdir");
-    words_add(&arguments, job->copy->start);
-    words_add(&arguments, "--");
-    add_command(&arguments, job);
-    execute(&arguments, "/tmp", true);
+
+    add_view(&arguments, &needs->view);
+    ADD(&arguments, "--dir", "/tmp");
+    ADD(&arguments, "--ro-bind", job->copy->files, job->copy->files);
+    ADD(&arguments, "--bind", job->copy->output, output);
+
+    ADD(&arguments, "--setenv", "PATH", needs->programs);
+    ADD(&arguments, "--setenv", "LD_LIBRARY_PATH", needs->libraries);
+    ADD(&arguments, "--setenv", "TMPDIR", "/tmp");
+    ADD(&arguments, "--chdir", job->copy->start, "--");
+    execute(&arguments, job, output, (char *[]){NULL});
+}
+
+/* Wait for the report that has this member (man 1 bwrap). -1: none has. */
+static int read_report(int reports, const char *member)
+{
+    int value = -1;
+    for (json_t *report;
+         value < 0 &&
+         (report = json_loadfd(reports, JSON_DISABLE_EOF_CHECK, NULL));) {
+        if (json_object_get(report, member)) {
+            value = (int)member_number(report, member);
+        }
+        json_decref(report);
+    }
+    return value;
+}
+
+/* The process in the cage waits at a gate until its limit is set. */
+static _Noreturn void enter_bubblewrap(const struct compile_job *job,
+                                       const struct compiler_needs *needs)
+{
+    int reports[2], gate[2];
+    must(pipe2(reports, O_CLOEXEC) == 0 && pipe2(gate, O_CLOEXEC) == 0,
+         "making a pipe");
+    pid_t pid = start_first_process();
+    if (pid == 0) {
+        execute_bubblewrap(job, needs, reports[1], gate[0]);
+    }
+    close(reports[1]);
+
+    pid_t caged = read_report(reports[0], "child-pid");
+    if (caged <= 0) {
+        _exit(COMPILE_NOT_STARTED); /* bubblewrap has said why */
+    }
+    if (!limit_processes(caged) && errno != ESRCH) {
+        kill(caged, SIGKILL);
+        give_up("limiting processes");
+    }
+    must(write(gate[1], "x", 1) == 1, "starting the compiler");
+
+    /* If bubblewrap itself fails, it has the status of a compiler that refuses
+     * its sources, but reports no exit. */
+    int status = await_first_process(pid, job->copy->scratch);
+    bool has_failed = status == 1 && read_report(reports[0], "exit-code") < 0;
+    _exit(has_failed ? COMPILE_NOT_STARTED : status);
 }
 
 /* ---- Namespaces and Landlock --------------------------------------------*/
@@ -265,22 +307,24 @@ static void grant(int rules, const char *path, uint64_t access)
     must(kernel_allow_path(rules, path, access), path);
 }
 
-static void give_up_files(const struct private_copy *copy)
+static void give_up_files(const struct private_copy *copy,
+                          const struct file_view *view)
 {
-    glob_t folders;
+    static const uint64_t rights[] = {
+        [VIEW_NAMES] = LANDLOCK_ACCESS_FS_READ_DIR,
+        [VIEW_FILE] = LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_EXECUTE,
+        [VIEW_TREE] =
+            LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR,
+    };
     int rules = kernel_deny_files();
     must(rules >= 0, "Landlock");
-    find_system_folders(&folders);
-    for (size_t i = 0; i < folders.gl_pathc; i++) {
-        grant(rules, folders.gl_pathv[i],
-              LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE |
-                  LANDLOCK_ACCESS_FS_READ_DIR);
+
+    for (size_t i = 0; i < view->count; i++) {
+        if (rights[view->at[i].kind] != 0) {
+            grant(rules, view->at[i].path, rights[view->at[i].kind]);
+        }
     }
     grant(rules, copy->files, LANDLOCK_ACCESS_FS_READ_FILE);
-#ifdef __aarch64__
-    grant(rules, "/lib/ld-linux-aarch64.so.1",
-          LANDLOCK_ACCESS_FS_EXECUTE | LANDLOCK_ACCESS_FS_READ_FILE);
-#endif
     grant(rules, copy->output, kernel_file_rights());
     must(kernel_enforce(rules), "Landlock");
 
@@ -290,21 +334,31 @@ static void give_up_files(const struct private_copy *copy)
          "cannot grant access to the present one");
 }
 
-static _Noreturn void enter_landlock(const struct compile_job *job)
+static _Noreturn void enter_namespaces(const struct compile_job *job,
+                                       const struct compiler_needs *needs,
+                                       enum compile_cage cage)
 {
     struct word_list arguments = {NULL, 0};
     must(chdir(job->copy->start) == 0, job->copy->start);
     bool own_users = leave_namespaces();
-    start_first_process(job->copy->scratch);
-    if (!job->trusted || cage_has(CAGE_LANDLOCK)) {
-        give_up_files(job->copy);
+    pid_t pid = start_first_process();
+    if (pid > 0) {
+        _exit(await_first_process(pid, job->copy->scratch));
+    }
+
+    must(!own_users || limit_processes(0), "limiting processes");
+    if (cage != COMPILE_UNCAGED) {
+        give_up_files(job->copy, &needs->view);
     }
     if (cage_has(CAGE_SECCOMP)) {
         errno = -seccomp_load(make_filter());
         must(errno == 0, "loading a seccomp filter");
     }
-    add_command(&arguments, job);
-    execute(&arguments, job->copy->output, own_users);
+
+    char *environment[] = {text_of("PATH=%s", needs->programs),
+                           text_of("LD_LIBRARY_PATH=%s", needs->libraries),
+                           text_of("TMPDIR=%s", job->copy->output), NULL};
+    execute(&arguments, job, job->copy->output, environment);
 }
 
 /* At the hard limit on CPU time the signal is SIGKILL, which would look like a
@@ -327,7 +381,8 @@ static void limit(int resource, rlim_t most)
     must(setrlimit(resource, &limits) == 0, "setrlimit");
 }
 
-void compile_enter(const struct compile_job *job)
+void compile_enter(const struct compile_job *job,
+                   const struct compiler_needs *needs, enum compile_cage cage)
 {
     const rlim_t mib = 1 << 20;
     signal(SIGPIPE, SIG_DFL);
@@ -338,8 +393,8 @@ void compile_enter(const struct compile_job *job)
     if (!CAGE_SANITIZED) { /* a sanitizer's shadow memory is far larger */
         limit(RLIMIT_AS, COMPILE_MEMORY_MIB * mib);
     }
-    if (cage_has(CAGE_BUBBLEWRAP)) {
-        enter_bubblewrap(job);
+    if (cage == COMPILE_BUBBLEWRAP) {
+        enter_bubblewrap(job, needs);
     }
-    enter_landlock(job);
+    enter_namespaces(job, needs, cage);
 }

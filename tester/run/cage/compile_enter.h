@@ -3,16 +3,21 @@
 #ifndef TESTER_RUN_CAGE_COMPILE_ENTER_H
 #define TESTER_RUN_CAGE_COMPILE_ENTER_H
 
-#include "tester/run/cage/compile.h"
+#include "tester/run/cage/compiler_needs.h"
 
-/* Descriptors of the cage, beside the standard ones: standard output and error
- * are messages. The first byte says that the compiler is about to start; then
- * comes what it has written. */
-enum { COMPILE_OUTPUT_FD = 3 };
+/* What the compiler writes in the copy's folder for output. */
+#define COMPILE_OUTPUT "plugin.so"
 
-/* Replace this process, which has no other descriptors open, by the compiler in
- * a cage. The copy's folder for output must exist. Errors are messages. */
-_Noreturn void compile_enter(const struct compile_job *job);
+/* The exit status if the compiler was not started. The dynamic linker uses the
+ * same one. */
+enum { COMPILE_NOT_STARTED = 127 };
+
+/* Run the compiler in a cage, and exit as a shell would. Only the standard
+ * descriptors may be open, and the copy's folder for output must exist. Errors
+ * go to standard error. */
+_Noreturn void compile_enter(const struct compile_job *job,
+                             const struct compiler_needs *needs,
+                             enum compile_cage cage);
 
 /* Remove a folder with all that is in it. */
 void remove_folder(const char *path);

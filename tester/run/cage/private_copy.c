@@ -140,7 +140,7 @@ bool private_copy_write(const struct private_copy *copy, const char *path,
 
 /* The intake has refused links and pipes, but a file may have been replaced
  * since. The caller frees the content in any case. False: errno says why. */
-static bool read_original(const char *path, struct bytes *content)
+static bool read_regular(const char *path, struct bytes *content)
 {
     int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     if (fd < 0) {
@@ -172,7 +172,7 @@ static bool read_original(const char *path, struct bytes *content)
 bool private_copy_add(const struct private_copy *copy, const char *path)
 {
     struct bytes content = {NULL, 0};
-    bool is_read = read_original(path, &content);
+    bool is_read = read_regular(path, &content);
     if (!is_read) {
         complain("cannot read %s: %s", path, strerror(errno));
     }
@@ -180,4 +180,14 @@ bool private_copy_add(const struct private_copy *copy, const char *path)
     bool added = is_read && private_copy_write(copy, path, content);
     bytes_free(&content);
     return added;
+}
+
+bool private_copy_read_output(const struct private_copy *copy, const char *name,
+                              struct bytes *content)
+{
+    char *path = text_of("%s/%s", copy->output, name);
+    *content = (struct bytes){NULL, 0};
+    bool is_read = read_regular(path, content);
+    free(path);
+    return is_read;
 }

@@ -42,6 +42,11 @@ bool private_copy_add(const struct private_copy *copy, const char *path);
 bool private_copy_write(const struct private_copy *copy, const char *path,
                         struct bytes content);
 
+/* Read a regular file in `output`, and follow no link. The caller frees the
+ * content in any case. False: errno says why, and nothing was printed. */
+bool private_copy_read_output(const struct private_copy *copy, const char *name,
+                              struct bytes *content);
+
 /* Make a compiler's messages name the originals, in place. */
 void private_copy_name_originals(const struct private_copy *copy, char *text);
 

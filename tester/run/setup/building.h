@@ -6,6 +6,10 @@
 #include "tester/run/intake/submission.h"
 #include "tester/run/setup/options.h"
 
+#define BUILDING_UNCAGED                                                       \
+    "the compiler has no cage here, so these sources can include any file "    \
+    "that you can read"
+
 /* Read the submission names[0] for the rubric that the options name, if any,
  * and say which files it has. False: one line says why it cannot be compiled.
  * Free it in any case. */

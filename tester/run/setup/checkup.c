@@ -76,7 +76,7 @@ static bool compile_as_a_grade(const struct options *options)
                             .names = (const char *[]){paths.source},
                             .name_count = 1,
                             .output_path = paths.plugin,
-                            .weak_cage = true,
+                            .own_code = true,
                             .graded = true,
                             .quiet = true};
     return building_run(&build) == STATUS_PASSED;
@@ -84,14 +84,17 @@ static bool compile_as_a_grade(const struct options *options)
 
 bool checkup_has_cxx(void)
 {
-    return getenv("CXX") || access("/usr/bin/c++", X_OK) == 0;
+    char *compiler = compiler_find(true);
+    bool has = compiler || getenv("CXX");
+    free(compiler);
+    return has;
 }
 
 /* Linking needs the static C++ library, which some systems package apart. */
 static bool compile_cxx(const struct options *options)
 {
     if (!checkup_has_cxx()) {
-        fputs("there is no c++ in /usr/bin\n", stderr);
+        fputs("there is no c++ in PATH\n", stderr);
         return false;
     }
     return write_source("#include <new>\n"

@@ -28,8 +28,8 @@ char *from_source_build(const struct options *options, char **scratch)
                             .output_path = plugin,
                             .settings.race = options->settings.race,
                             .lines = options->lines,
-                            .weak_cage =
-                                true, /* testing must work everywhere */
+                            .weak_cage = options->weak_cage,
+                            .own_code = true, /* testing must work everywhere */
                             .quiet = true};
     /* In a folder with several labs, the intake then takes the one meant. */
     if (options->grade.lab && !options->grade.course) {

@@ -102,7 +102,7 @@ check_way() {
     steals "__asm__(\".incbin \\\\\"$secret\\\\\"\");"
     echo '#include "tricky.h"' >thief/raft.c
     run 2 "'tricky.h' could not be used: it is a link" thief
-    steals "#include \"$sources/raft/raft.c\""
+    steals "#include \"$sources/raft/append.c\""
     steals '#include "/proc/self/environ"'
 }
 

@@ -282,3 +282,18 @@ struct compiler_version compiler_version(bool cxx)
     free(driver);
     return version;
 }
+
+struct compiler_version compiler_version_named(const char *name)
+{
+    enum { MAJOR_MAX = 999 };
+    const struct compiler_version unknown = {0, ""};
+    long major = strtol(name + strcspn(name, " "), NULL, 10);
+    if (major < 1 || major > MAJOR_MAX) {
+        return unknown;
+    }
+
+    struct compiler_version version = {.major = (int)major};
+    snprintf(version.name, sizeof(version.name), "%s %d",
+             compiler_is_clang(name) ? "clang" : "gcc", version.major);
+    return strcmp(version.name, name) == 0 ? version : unknown;
+}

@@ -27,6 +27,9 @@ struct compiler_version compiler_version_of(const char *compiler);
 /* The same for the result of compiler_find(). */
 struct compiler_version compiler_version(bool cxx);
 
+/* The version that has exactly this name, or else an unknown one. */
+struct compiler_version compiler_version_named(const char *name);
+
 /* The path of a program in PATH or /usr/bin, for the caller to free, or NULL.
  * Relative folders are skipped, because they may hold a submission. */
 char *compiler_find_program(const char *name, bool skips_scripts);

@@ -28,7 +28,10 @@ int building_run(const struct options *options);
 int building_run_in(const struct options *options, const char *scratch);
 
 /* names[0] is a folder, and the other names are all files that the compiler may
- * read in it. The first `compiled` of them are compiled. */
+ * read in it. The first `compiled` of them are compiled. If that happens
+ * without a cage, it says so by an empty file whose path is that of the output
+ * with this suffix. */
+#define BUILDING_UNCAGED_SUFFIX ".uncaged"
 int building_run_listed(const struct options *options, size_t compiled);
 
 #endif

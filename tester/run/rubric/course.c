@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/text_file.h"
+#include "tester/run/cage/compiler.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
@@ -144,18 +145,23 @@ static bool check_members(struct course *course)
             if (!check_given_parts(course, value)) {
                 return false;
             }
+        } else if (strcmp(key, "compiler") == 0) {
+            if (!compiler_version_named(member_text(course->top, key)).major) {
+                return wrong(course, ".compiler: must be gcc or clang with its "
+                                     "major version, such as \"gcc 12\"");
+            }
         } else if (strcmp(key, "seeds_by_lab") == 0) {
             if (!json_is_boolean(value)) {
                 return wrong(course, ".seeds_by_lab: must be true or false");
             }
         } else if (strcmp(key, "format") != 0 && strcmp(key, "labs") != 0 &&
                    strcmp(key, "note") != 0) {
-            return wrong(
-                course,
-                ".%s: unknown member; allowed here: format secret "
-                "labs tests given given_parts seeds_by_lab. A rubric's "
-                "members go into its lab",
-                key);
+            return wrong(course,
+                         ".%s: unknown member; allowed here: format secret "
+                         "labs tests given given_parts seeds_by_lab compiler. "
+                         "A rubric's "
+                         "members go into its lab",
+                         key);
         }
     }
     return true;

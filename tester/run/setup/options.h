@@ -76,6 +76,7 @@ struct options {
     bool unjudged; /* grade --no-judge */
     bool cxx;      /* flags, new: for C++ */
     bool lines;    /* flags, build: compile to report lines and stores */
+    bool compiler; /* flags: print its name instead */
     const char *lines_impl; /* such a plug-in, or its sources; NULL: impl */
     struct {                /* why */
         const char *name;   /* NULL: none */

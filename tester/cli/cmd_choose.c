@@ -10,12 +10,14 @@
 #include <unistd.h>
 
 #include "tester/run/intake/account.h"
+#include "tester/run/intake/compiler_note.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/intake/submission.h"
 #include "tester/run/intake/workplace.h"
 #include "tester/run/rubric/description.h"
 #include "tester/run/setup/lab_program.h"
 #include "tester/util/append.h"
+#include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
 enum { HASH_DIGITS = 16 };
@@ -163,8 +165,33 @@ static void print_passed_over(const struct solution *solution)
     }
 }
 
-static bool hand_in(const struct solution *solution, const char *zip)
+/* Only a handout knows its grader: tools/kit/handout.sh. */
+static void compare_with_grader(struct compiler_version own, bool cxx)
 {
+    char *root = program_root(), *path = text_of("%s/grader.json", root);
+    json_t *grader = file_json(path);
+    struct compiler_version theirs =
+        compiler_version_named(member_text(grader, cxx ? "c++" : "c"));
+
+    if (own.major > 0 && theirs.major > 0 &&
+        strcmp(own.name, theirs.name) != 0) {
+        printf("Warning: you compile with %s, but the grader's %s may refuse "
+               "this.\n",
+               own.name, theirs.name);
+    }
+
+    json_decref(grader);
+    free(path);
+    free(root);
+}
+
+/* lab.mk removes the zip again unless it compiles and loads. */
+static bool hand_in(struct solution *solution, const char *zip)
+{
+    struct files *files = &solution->submission.files;
+    bool cxx = compiler_note_is_for_cxx(files, solution->submission.compiled);
+    struct compiler_version own = compiler_version(cxx);
+    compiler_note_add(files, own);
     if (!submission_write_zip(&solution->submission, zip)) {
         return false;
     }
@@ -177,6 +204,8 @@ static bool hand_in(const struct solution *solution, const char *zip)
     fputs(text, stdout);
     free(text);
     json_decref(account);
+
+    compare_with_grader(own, cxx);
     return true;
 }
 
@@ -202,7 +231,7 @@ static bool read_rubric(struct rubric *rubric, const char *path,
     return read;
 }
 
-static bool act(const struct solution *solution, const char *action)
+static bool act(struct solution *solution, const char *action)
 {
     bool lists = strcmp(action, "list") == 0;
     if (!check(solution, lists)) {

@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "tester/run/cage/sources.h"
+#include "tester/run/intake/compiler_note.h"
 #include "tester/run/intake/first_hash.h"
 #include "tester/run/intake/labs.h"
 #include "tester/run/intake/names.h"
@@ -183,6 +184,8 @@ static json_t *account_of(const struct tree *tree, json_t *left_out,
                               json_string(source->name));
         remark_on(source, remarks);
     }
+    member_set_text(account, "student_compiler",
+                    compiler_note_take(left_out).name);
     list_left_out(account, left_out);
     return account;
 }

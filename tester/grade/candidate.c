@@ -11,7 +11,9 @@
 #include "tester/cluster/harness/traits.h"
 #include "tester/run/cage/compile.h"
 #include "tester/run/cage/compile_enter.h"
+#include "tester/run/intake/compiler_note.h"
 #include "tester/run/intake/submission.h"
+#include "tester/run/setup/building.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/util/text.h"
 
@@ -281,6 +283,24 @@ static bool try_second_choice(struct candidate *candidate, struct build *build,
     return ok;
 }
 
+/* Note what compiler_remarks.h needs. */
+static void note_compiler(const struct candidate *candidate,
+                          struct build *build,
+                          const struct submission *submission)
+{
+    char *mark = text_of("%s" BUILDING_UNCAGED_SUFFIX, build->path);
+    build->is_uncaged = remove(mark) == 0;
+    if (build->is_uncaged && build == &candidate->plain) {
+        complain("warning: " BUILDING_UNCAGED);
+    }
+    free(mark);
+
+    if (build->status && json_object_get(build->account, "student_compiler")) {
+        build->failed_with = compiler_version(
+            compiler_note_is_for_cxx(&submission->files, submission->compiled));
+    }
+}
+
 static bool open_sources(struct candidate *candidate, struct build *build,
                          const char *path)
 {
@@ -301,6 +321,9 @@ static bool open_sources(struct candidate *candidate, struct build *build,
         }
         if (ok && build->status) {
             ok = try_second_choice(candidate, build, path, assignment);
+        }
+        if (ok) {
+            note_compiler(candidate, build, &submission);
         }
     }
     submission_free(&submission);
@@ -402,6 +425,9 @@ void candidate_restore(struct candidate *candidate, const struct terms *terms,
              member_text(report, "compiler"));
     snprintf(build->toolchain.library, sizeof(build->toolchain.library), "%s",
              member_text(report, "cxx_library"));
+    build->is_uncaged = member_flag(report, "uncaged");
+    build->failed_with =
+        compiler_version_named(member_text(report, "grader_compiler"));
     candidate->race.roles = build->roles;
 }
 

@@ -7,6 +7,7 @@
 #include "tester/grade/status.h"
 #include "tester/grade/terms.h"
 #include "tester/grade/worker.h"
+#include "tester/run/cage/compiler.h"
 #include "tester/run/setup/implementation.h"
 
 /* One build of it. */
@@ -17,6 +18,8 @@ struct build {
     enum grade_status status; /* why it cannot run, if one was given */
     char *problem;            /* then the words of the compiler or loader */
     bool compiled;            /* here, from sources */
+    bool is_uncaged;          /* its compiler was */
+    struct compiler_version failed_with; /* if the student has named theirs */
     struct toolchain toolchain;
     struct digest sources_hash;
     json_t *account; /* of its files (submission.h); may be NULL */

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "tester/grade/compiler_remarks.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
 #include "tester/grade/status.h"
@@ -213,6 +214,7 @@ void review_class(const json_t *class, const struct records *records,
         review_row(json_array_get(rows, i), max_score, out);
     }
 
+    compiler_remarks_add(rows);
     review_test_faults(rows);
     say_how_to_accept(rows);
     review_rafts(rows, records->roster.student_count);

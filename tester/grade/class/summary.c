@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "tester/grade/cap.h"
+#include "tester/grade/compiler_remarks.h"
 #include "tester/grade/sheet.h"
 #include "tester/grade/status.h"
 #include "tester/util/text.h"
@@ -254,6 +255,7 @@ json_t *summary_of(const json_t *report)
         json_pack("{s:o, s:o}", "failed", failed, "mistakes", mistakes);
     char *note = note_of(report);
     members_copy(summary, report, names);
+    compiler_remarks_prepare(summary, report);
     if (!json_object_get(report, "mistakes")) { /* it is no summary already */
         add_not_passed(summary, report);
     }

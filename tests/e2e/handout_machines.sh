@@ -26,7 +26,7 @@ hashes() {
 
 handout DEST="$kit" MACHINES=both
 fact "a handout for both processors is written" $?
-grep -x 'FROM debian:.*' "$kit/.devcontainer/Dockerfile" >"$out"
+grep -xE 'FROM (debian|ubuntu):.*' "$kit/.devcontainer/Dockerfile" >"$out"
 fact "its container names no platform" $?
 grep 'x86_64 or aarch64 with glibc 2\.[0-9]' "$kit/README.md" >"$out"
 fact "its first page names both" $?

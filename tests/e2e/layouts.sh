@@ -2,7 +2,6 @@
 # group: platforms
 # covers: tester/run/cage/compile* tester/run/cage/file_view.* tester/run/setup/building.c
 # covers: tests/support/layout.sh
-# needs: deps-ccache
 # thorough-needs: kit deps-clang
 #
 # Wherever a system keeps its compiler, what compiles outside of the cage compiles in both cages,

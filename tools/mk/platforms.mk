@@ -6,7 +6,7 @@ ARM64 := build/cross/arm64
 ARM64_HASHES := CC=$(ARM64)/cc tools/platforms/hashes.sh $(ARM64)/run $(ARM64)/tree/raftlab
 PAGES := 4k 16k 64k
 
-platforms: platforms-native platforms-arm64 platforms-arm64-kernel platforms-gvisor platforms-9p platforms-cxx ## test on every platform; as root
+platforms: platforms-native platforms-arm64 platforms-arm64-kernel platforms-gvisor platforms-9p platforms-cxx platforms-layouts ## test on every platform; as root
 
 platforms-native: raftlab recorded-plain ## compare this machine with the expected hashes
 	@tools/platforms/hashes.sh ./raftlab
@@ -30,6 +30,9 @@ platforms-9p: raftlab kit deps-course ## test folders that are shared as by Dock
 platforms-cxx: raftlab $(cxx_so) cross-arm64 ## test solutions in C++ with g++ 11, with clang and on arm64
 	@tools/deps.sh cxx-compilers qemu-user
 	@tools/platforms/cxx.sh
+
+platforms-layouts: raftlab kit deps-course-check deps-clang deps-ccache ## run a course with the coreutils in Rust, and with a gcc under another prefix
+	@tools/platforms/layouts.sh
 
 .PHONY: cross-arm64 cross-arm64-tests $(PAGES:%=platforms-arm64-%)
 $(PAGES:%=platforms-arm64-%): platforms-arm64-%: cross-arm64-tests

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/detector.h"
 #include "tester/grade/status.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/text.h"
@@ -141,6 +142,26 @@ static bool term_matters(const struct comparison *c)
            differs(c, passed_both_times);
 }
 
+static bool warns_of_lower_layer(const struct comparison *c, const json_t *row)
+{
+    bool warns = element_with(json_object_get(row, "warnings"), "rule",
+                              LOWER_LAYER_RULE) != NULL;
+    for (size_t i = 0; member_at(row, "tests", i); i++) {
+        warns |= warns_of_lower_layer(c, member_at(row, "tests", i));
+    }
+    return warns;
+}
+
+static bool lower_layer_matters(const struct comparison *c)
+{
+    return differs(c, warns_of_lower_layer);
+}
+
+static bool shares_matter(const struct comparison *c)
+{
+    return json_object_get(c->claim, "over_budget") != NULL;
+}
+
 static const struct {
     const char *since; /* as in the member "program" */
     bool (*matters)(const struct comparison *c);
@@ -167,6 +188,10 @@ static const struct {
      "the points of late tests are added up before they are rounded"},
     {"raftlab 0.7", log_size_matters,
      "the size of a service's saved log is checked throughout each test"},
+    {"raftlab 0.8", lower_layer_matters,
+     "a flaw of a lower lab is only a warning in the labs above it"},
+    {"raftlab 0.8", shares_matter,
+     "a slow test no longer takes the budget of the tests after it"},
     {"raftlab 0.8", term_matters,
      "a test counts from the first upload that passed it, the longest "
      "extension of the term applies, and only late uploads spend free days"},

@@ -27,6 +27,9 @@ shows 0 '^8 passed' test TestShardUnreliable{1,2} --seeds 4 --impl "$impl"
 has_no W114 # the tester's own queries are never repeated
 shows 1 E531 test TestCtrlerUnreliable --seeds 4 --no-diagnosis --impl "$impl"
 
+plants tests/data/stacks/idle-move.patch
+shows 0 W114 test TestShardRejection TestShardRetryAfterMove TestShardIdleGroup --impl "$impl"
+
 # With all shards at one group, a test of two groups would show nothing.
 plants tests/data/stacks/one-group-has-all.patch
 shows 0 'ctrler_move' replay TestShardStatic --seed 1 --log all --impl "$impl"

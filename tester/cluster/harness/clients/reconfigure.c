@@ -14,10 +14,12 @@ static const char one_each[] = "one configuration for each change";
 /* The last one that was announced. A process has one run. */
 static struct shard_map latest;
 
+/* A move to the present owner changes nothing, so it may keep the number. */
 static bool has_change(const struct shard_map *map, const struct map_call *call)
 {
-    if (map->number <= latest.number ||
-        map->number > latest.number + NEW_MAPS_MAX) {
+    bool is_new = map->number > latest.number &&
+                  map->number <= latest.number + NEW_MAPS_MAX;
+    if (!is_new && !map_equal(map, &latest)) {
         return false;
     }
     return call->op == MAP_MOVE

@@ -32,4 +32,7 @@ void ready_lower(struct thread *thread);
 /* Remove all, between runs. */
 void ready_clear(void);
 
+/* Are hundreds of threads ready? The policies then give up detail for speed. */
+bool ready_is_overloaded(void);
+
 #endif

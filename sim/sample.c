@@ -14,13 +14,14 @@
  * these steps are equally likely. A thread that waits loses its turn, so the
  * policy holds up nothing but threads that could have run in either order.
  *
- * Both choose among the CANDIDATES threads that have been ready longest, so
- * that a step stays cheap where thousands are ready. */
+ * Under overload, both choose among the CANDIDATES threads that have been ready
+ * longest, so that a step stays cheap where thousands are ready. */
 #include "sim/sample.h"
 
 #include "base/assert.h"
 #include "base/random.h"
 #include "sim/profile.h"
+#include "sim/ready.h"
 #include "sim/threads.h"
 
 enum { CANDIDATES = 32 };
@@ -40,7 +41,8 @@ static uint64_t draw(void)
 /* Step through the candidates: *seen begins at 0. NULL: there are no more. */
 static struct thread *next_candidate(const struct thread *thread, int *seen)
 {
-    return ++*seen < CANDIDATES ? threads_at(thread->next) : NULL;
+    bool is_last = ++*seen == CANDIDATES && ready_is_overloaded();
+    return is_last ? NULL : threads_at(thread->next);
 }
 
 void sample_begin(struct sim_profile *profile)

@@ -70,7 +70,9 @@ static bool check_compiler(void)
 {
     char *root = program_root();
     bool there = has_lab_headers(root);
-    char *driver = compiler_find(false);
+
+    /* Unlike raftlab, make does not fall back on /usr/bin. */
+    char *driver = getenv("CC") || in_path("cc") ? compiler_find(false) : NULL;
     char *what = driver
                      ? text_of("%s is %s", compiler_named(false), driver)
                      : text_of("there is no %s in PATH", compiler_named(false));

@@ -273,13 +273,13 @@ char *compiler_find(bool cxx)
 
 struct compiler_version compiler_version(bool cxx)
 {
-    char *driver = compiler_find(cxx);
+    char *program = find_named(compiler_named(cxx));
     struct compiler_version version = {0, ""};
-    if (driver) {
-        version = compiler_version_of(driver);
+    if (program) {
+        version = compiler_version_of(program);
     }
 
-    free(driver);
+    free(program);
     return version;
 }
 

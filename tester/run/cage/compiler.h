@@ -24,7 +24,7 @@ struct compiler_version {
 
 struct compiler_version compiler_version_of(const char *compiler);
 
-/* The same for the result of compiler_find(). */
+/* The same for the compiler that CC or CXX names. */
 struct compiler_version compiler_version(bool cxx);
 
 /* The version that has exactly this name, or else an unknown one. */

@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/test_thread.h"
 #include "tester/cluster/oracle/oracle.h"
@@ -282,6 +283,6 @@ void silences_excuse(int server)
 void silences_check(struct cluster *c)
 {
     if (known.rule) {
-        cluster_fail(c, known.rule, "%s", known.sentence);
+        cluster_blame(c, ROLE_RAFT, known.rule, "%s", known.sentence);
     }
 }

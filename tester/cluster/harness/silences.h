@@ -15,7 +15,8 @@ void watch_silences(struct cluster *c);
 /* Stop watching a server, such as one whose disk is slow. */
 void silences_excuse(int server);
 
-/* Fail the test at the first breach so far, if there has been one. */
+/* Blame the Raft for the first breach so far, if there has been one; see
+ * cluster_blame(). */
 void silences_check(struct cluster *c);
 
 #endif

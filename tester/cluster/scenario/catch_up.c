@@ -8,6 +8,7 @@
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/oracle/oracle.h"
 #include "tester/cluster/scenario/clerks.h"
@@ -343,11 +344,12 @@ static void demand_stay(struct recovery *r, const struct attempt *reign,
         sleep_ms(ms);
     }
     if (!all_follow(c, voters, reign)) {
-        cluster_fail(
-            c, has_members ? "a leader with a quorum stays" : "a stable leader",
-            "server %d stopped leading term %" PRIu64
-            ", although a majority could hear it all the time",
-            reign->leader, reign->term);
+        cluster_blame(c, ROLE_RAFT,
+                      has_members ? "a leader with a quorum stays"
+                                  : "a stable leader",
+                      "server %d stopped leading term %" PRIu64
+                      ", although a majority could hear it all the time",
+                      reign->leader, reign->term);
     }
 }
 

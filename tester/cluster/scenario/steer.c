@@ -8,6 +8,7 @@
 #include "tester/cluster/harness/agree.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/lower_labs.h"
 #include "tester/cluster/harness/server_calls.h"
 #include "tester/util/text.h"
 
@@ -152,11 +153,11 @@ struct raft_start insist(struct cluster *c, int server, struct command command)
         !c->lab->test->voters && !may_have_backlog && !is_any_disk_faulty(c)) {
         struct raft_state state = state_of(c, server);
         if (state.is_leader && reaches_majority(c, server, state.term)) {
-            cluster_fail(c, "a leader accepts commands",
-                         "server %d leads term %" PRIu64
-                         " and reaches a majority, but raft_start has refused "
-                         "a command for 4 s",
-                         server, state.term);
+            cluster_blame(c, ROLE_RAFT, "a leader accepts commands",
+                          "server %d leads term %" PRIu64
+                          " and reaches a majority, but raft_start has refused "
+                          "a command for 4 s",
+                          server, state.term);
         }
     }
     return start;

@@ -27,12 +27,13 @@ class Layer(NamedTuple):
     folder: str  # of its reference
     files: str = ""  # a pattern for the files of its mutants, if a layer runs on it
     rules: str = ""  # a pattern for the codes that no layer above may fail by
+    also_tested_in: tuple[str, ...] = ()  # other parts of its own lab
 
 
 LAYERS = {
     "raft": Layer("raft", ("2A", "2B", "2C", "2D"), "raft", "raft/.*|tests/plugins/compact/.*",
                   "E20[3489]|E21[1-4]|E30[3-9]|E31.|E40[125]|E805"),
-    "rsm": Layer("kvraft", ("RSM",), "kvraft", "kvraft/rsm.*", "E60."),
+    "rsm": Layer("kvraft", ("RSM",), "kvraft", "kvraft/rsm.*", "E60.", ("3A", "3B")),
     "kvraft": Layer("kvraft", ("3A", "3B"), "kvraft"),
     "kvraft1": Layer("kvraft1", ("kvraft1",), "kvraft1"),
     "shardctrler": Layer("shard", ("shardctrler",), "shardctrler", "shardctrler/.*", "E505|E53[1-4]|E805"),
@@ -107,7 +108,7 @@ def grade_above(patch: Patch, upper: Layer, folder: Path) -> Json:
 def own_loss(patch: Patch, lower: Layer) -> Json:
     """Finds a test of the lower layer's grade that the mutant fails. Its patch's tests go first."""
     has_race = patch.get("Harm") == "race"
-    rubric = rubric_of(lower, has_race)
+    rubric = rubric_of(lower._replace(parts=lower.parts + lower.also_tested_in), has_race)
     plan = [(test, row.get("seeds", rubric["seeds"])) for part in rubric["parts"] for row in part["tests"]
             for test in (row.get("races", []) if has_race else [row["test"]])]
     named = " ".join(case.get("Test") for case in patch.cases).split()

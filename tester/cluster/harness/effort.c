@@ -39,20 +39,23 @@ static struct effort effort_of(const struct lab *lab)
     return effort;
 }
 
-void effort_add(const struct lab *lab, char *text, size_t size)
+uint64_t effort_cpu_us(void)
+{
+    struct rusage usage;
+    if (getrusage(RUSAGE_SELF, &usage) != 0) {
+        return 0;
+    }
+    return (uint64_t)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000000 +
+           (uint64_t)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
+}
+
+void effort_add(const struct lab *lab, uint64_t cpu_us, char *text, size_t size)
 {
     const struct lab_stats *stats = &lab->verdict->stats;
     struct effort effort = effort_of(lab);
-    struct rusage usage;
     size_t used = strlen(text);
     text += used;
     size -= used;
-    if (getrusage(RUSAGE_SELF, &usage) != 0) {
-        return;
-    }
-    uint64_t cpu_us =
-        (uint64_t)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000000 +
-        (uint64_t)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
     if (cpu_us < 500000) {
         return; /* its test has spent the time on other seeds */
     }

@@ -3,7 +3,6 @@
 #include "tests/support/suites.h"
 
 #include <string.h>
-#include <sys/resource.h>
 
 #include "base/bytes.h"
 #include "tester/cluster/harness/effort.h"
@@ -19,9 +18,9 @@ static const char *text_of(int saved_gb, struct lab_stats stats, uint64_t steps)
     static uint8_t piece[PIECE];
     static struct verdict verdict;
     struct server server = {.wired.persister = persister_new()};
-    struct lab lab = {.verdict = &verdict, .count = 1, .servers = &server};
-    struct rlimit limit = {LIMIT_S, LIMIT_S};
-    ck_assert_int_eq(setrlimit(RLIMIT_CPU, &limit), 0);
+    struct lab_test test = {.name = "slow"};
+    struct lab lab = {
+        .test = &test, .verdict = &verdict, .count = 1, .servers = &server};
     verdict.stats = stats;
     verdict.run.steps = steps;
     for (int i = 0; i < saved_gb << 10; i++) {
@@ -32,7 +31,7 @@ static const char *text_of(int saved_gb, struct lab_stats stats, uint64_t steps)
     server.wired.persister = persister_copy(former);
     persister_free(former);
     strcpy(text, "stopped");
-    effort_add(&lab, text, sizeof(text));
+    effort_add(&lab, LIMIT_S * UINT64_C(1000000), text, sizeof(text));
     persister_free(server.wired.persister);
     return text;
 }

@@ -1,11 +1,11 @@
 /* cmd_view.c - raftlab view: shows what is on a tape.
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
+#include "tester/util/files.h"
 
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "tester/cluster/tape/json.h"
 #include "tester/debug/view/export.h"
@@ -68,13 +68,6 @@ static bool convert(struct tape *tape, writer write, const char *path)
     return true;
 }
 
-static bool is_same_file(const char *one, const char *other)
-{
-    struct stat a, b;
-    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev &&
-           a.st_ino == b.st_ino;
-}
-
 static int cmd_view(const struct options *options)
 {
     char error[512], beside[PATH_MAX];
@@ -83,7 +76,7 @@ static int cmd_view(const struct options *options)
         complain("view takes one tape, as in: raftlab view run.tape");
         return STATUS_USAGE;
     }
-    if (path && is_same_file(path, options->names[0])) {
+    if (path && file_is_same(path, options->names[0])) {
         complain("-o '%s' is the tape itself: name another file", path);
         return STATUS_USAGE;
     }

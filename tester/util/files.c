@@ -57,6 +57,13 @@ const char *files_text(const struct files *files, const char *name)
     return NULL;
 }
 
+bool file_is_same(const char *one, const char *other)
+{
+    struct stat a, b;
+    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev &&
+           a.st_ino == b.st_ino;
+}
+
 bool file_exists(const char *folder, const char *name)
 {
     char *path = text_of("%s/%s", folder, name);

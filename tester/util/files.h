@@ -28,6 +28,9 @@ const char *files_text(const struct files *files, const char *name);
 
 bool file_exists(const char *folder, const char *name);
 
+/* Do both paths exist, and lead to one file? */
+bool file_is_same(const char *one, const char *other);
+
 /* Read a regular file of at most `most` bytes, for the caller to free. False:
  * errno says why not. */
 bool file_read(const char *path, size_t most, struct bytes *content);

@@ -3,7 +3,6 @@
 #include "tester/run/setup/protocol_folder.h"
 
 #include <stdlib.h>
-#include <sys/stat.h>
 
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -11,13 +10,6 @@
 bool in_protocol_folder(void)
 {
     return file_exists("build", "raftlab/protocol");
-}
-
-static bool is_same_file(const char *one, const char *other)
-{
-    struct stat a, b;
-    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev &&
-           a.st_ino == b.st_ino;
 }
 
 /* The folder's build/ is the course. Only a course is trusted to offer this
@@ -30,7 +22,7 @@ char *protocol_folder_lines(const struct options *options)
     }
 
     char *servers = text_of("%s/servers.so", build);
-    bool are_its_servers = is_same_file(servers, options->impl);
+    bool are_its_servers = file_is_same(servers, options->impl);
     free(servers);
     return are_its_servers ? text_of("%s/lines.so", build) : NULL;
 }

@@ -76,6 +76,14 @@ not_carried grades '[["bob"]]'
 remarked bob not-carried
 expect 0 '^bob,.*--corrections' cat grades/grades.csv
 
+# A third batch still names that correction, and also Cy, who has points but no upload.
+mkdir without-cy && cp class/{ada,bob}.c without-cy
+printf '%s\n' name ada bob cy never >all.csv
+shows 0 '' batch without-cy --rubric rubric.json --submitted 2027-02-15T13:00Z --class all.csv --previous grades --out third
+has 'bob: a correction in lab 2A/corrections.csv .*: style$'
+has 'cy passed tests in grades, but has no upload here'
+has_no 'never passed'
+
 printf '%s\n' name,days cy,1 >shorter.csv
 printf '%s\n' name,points,reason bob,1,appeal >other.csv
 shows 0 '' batch --again grades --extensions shorter.csv --corrections other.csv

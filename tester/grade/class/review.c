@@ -69,7 +69,7 @@ static void review_row(const json_t *row, double max_score, const char *out)
         if (json_object_get(row, "passed_later")) {
             remark(REMARK_PASSED_LATER, name,
                    "now passes tests that no earlier upload passed (%.0f), so "
-                   "they count as handed in with the rest",
+                   "they count from this upload, and may be late",
                    member_number(row, "passed_later"));
         }
     }

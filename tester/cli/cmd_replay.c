@@ -17,6 +17,7 @@
 #include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/report/print_table.h"
+#include "tester/run/report/progress.h"
 #include "tester/run/setup/implementation.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/last_failure.h"
@@ -37,6 +38,7 @@ struct replay {
     struct fingerprint first;  /* --verify: of the fresh process */
     struct recording recording;
     struct recordable solution;
+    struct progress progress;
 };
 
 static void run_test(const struct runner_job *job, struct verdict *verdict,
@@ -123,6 +125,23 @@ static void report(struct replay *replay, const struct runner_job *job,
     }
 }
 
+static void offer_interrupt(void *context)
+{
+    struct replay *replay = context;
+    progress_offer_interrupt(&replay->progress, 0);
+}
+
+static void describe_stopped(const struct runner_job *job,
+                             const struct verdict *verdict, void *context)
+{
+    struct replay *replay = context;
+    struct tally *result = &replay->results.tests[0];
+    if (replay->progress.has_offered) {
+        results_add(&replay->results, result, result->outcomes, verdict);
+        print_screen(job->test, result->outcomes, 0);
+    }
+}
+
 /* The tape of a run that was interrupted is not kept. */
 static int end_replay(struct replay *replay)
 {
@@ -153,9 +172,12 @@ static int run_replay(struct replay *replay, struct implementation *impl)
         .finishes = true,
         .copies = lab_test_copies(job.test),
         .stop = interrupt_watch(),
+        .tick = offer_interrupt,
+        .stopped = describe_stopped,
     };
     struct runner_options fresh = {
         .child = run_fresh, .finishes = true, .stop = interrupt_watch()};
+    progress_init(&replay->progress, &replay->look, 1);
     logview_init(replay->look.columns, replay->look.colour);
     struct verdict *verdict =
         runner_run_one(options->verify ? fresh : run, &job, replay);

@@ -90,6 +90,25 @@ void progress_show(struct progress *progress, uint64_t done, uint64_t failed)
     progress->drawn_ns = now;
 }
 
+void progress_offer_interrupt(struct progress *progress, uint64_t done)
+{
+    enum { PATIENCE_S = 20 };
+    int64_t now = wall_ns();
+    if (progress->done_ns == 0 || done != progress->done) {
+        progress->done = done;
+        progress->done_ns = now;
+    }
+
+    if (progress->on && !progress->has_offered &&
+        (now - progress->done_ns) / 1000000000 >= PATIENCE_S) {
+        progress->has_offered = true;
+        progress_clear(progress);
+        fprintf(stderr,
+                "A run has taken %d s so far. Ctrl-C shows what it is doing.\n",
+                PATIENCE_S);
+    }
+}
+
 void progress_log(struct progress *progress, uint64_t done, uint64_t failed)
 {
     char text[256];

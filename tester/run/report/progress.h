@@ -12,6 +12,9 @@ struct progress {
     uint64_t total;
     int64_t began_ns, drawn_ns; /* real time */
     int logged_minutes;
+    uint64_t done;   /* as progress_offer_interrupt() last saw it, */
+    int64_t done_ns; /* and since when */
+    bool has_offered;
 };
 
 void progress_init(struct progress *progress, const struct look *look,
@@ -19,6 +22,10 @@ void progress_init(struct progress *progress, const struct look *look,
 
 /* Draw the bar, at most ten times a second. */
 void progress_show(struct progress *progress, uint64_t done, uint64_t failed);
+
+/* If this number has long stayed the same, say once that Ctrl-C describes the
+ * oldest run. The caller keeps that promise if has_offered is set. */
+void progress_offer_interrupt(struct progress *progress, uint64_t done);
 
 /* For work of hours: without a terminal, print it as a line once a minute. */
 void progress_log(struct progress *progress, uint64_t done, uint64_t failed);

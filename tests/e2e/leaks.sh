@@ -121,6 +121,17 @@ has_no 'none is there'
 
 thorough || facts_exit
 
+# The search works wherever in a page of memory the public text ends.
+searches_every_size() {
+    local size needle
+    needle=$(printf 'line\tfile\ta%070d' 0)
+    for ((size = 1 << 20; size < (1 << 20) + 4096; size += 8)); do
+        printf '%*s' $size aaa >"$scratch/public"
+        [ "$(awk -f "$root/tools/kit/unknown.awk" "$scratch/public" - <<<"$needle")" = "$needle" ] || return
+    done
+}
+holds 'a needle is searched for in texts of every size' searches_every_size
+
 # ---- A name or a line is no leak, but a large share of a solution is ----
 
 rm -r h/{extra.txt,points.json,binary,settings.gz,commented.txt,built}

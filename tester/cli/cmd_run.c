@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "tester/cluster/scenario/premise.h"
+#include "tester/cluster/scenario/rotated.h"
 #include "tester/labs/registry.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/implementation.h"
@@ -19,12 +20,16 @@
 
 /* ---- Playing a file ------------------------------------------------------*/
 
-static void print_scenario(const struct lab_test *test)
+static void print_scenario(const struct lab_test *test,
+                           const struct options *options)
 {
-    const struct scenario *scenario = test->scenario;
+    const struct scenario *scenario = scenario_at(test, options->seed);
     puts(test->title);
     for (size_t i = 0; i < scenario->count; i++) {
         step_print(&scenario->steps[i], i + 1, stdout);
+    }
+    if (test->rotates && options->seeds > 1) {
+        puts("each further seed passes each role to the next server");
     }
     fflush(stdout);
 }
@@ -56,7 +61,7 @@ static int run_file(const struct options *given)
                         scenario_has(test->scenario, DO_DEMAND)) &&
                        !options.log_topics;
     if (!options.timeline || options.seeds > 1) {
-        print_scenario(test);
+        print_scenario(test, &options);
     }
     int status = cmd_test(&options);
     if (status == STATUS_PASSED && options.seeds < needed) {

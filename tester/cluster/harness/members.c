@@ -19,7 +19,7 @@ uint64_t lab_first_voters(void)
     }
     const struct server *server = lab_server_here();
     int count = server ? server->group->count : lab->groups[0].count;
-    return lab->test->voters ? lab->test->voters : (UINT64_C(1) << count) - 1;
+    return lab->first_voters ? lab->first_voters : (UINT64_C(1) << count) - 1;
 }
 
 bool has_call(const struct cluster *c, enum optional_call call)

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/rotated.h"
 #include "tester/cluster/tape/settings_table.h"
 #include "tester/util/hash.h"
 
@@ -28,7 +28,8 @@ int tape_end(FILE *file, const struct lab_test *test, const struct lab_run *run,
 {
     const char *slash = strrchr(impl, '/');
     struct hash impl_hash = hash_file_or_empty(impl);
-    char *scenario = test->scenario ? scenario_text(test->scenario) : NULL;
+    char *scenario =
+        test->scenario ? scenario_text(scenario_at(test, run->seed)) : NULL;
     char *settings = settings_text(run->settings);
 
     int error = tape_write_head(file, test, run, verdict,

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "tester/cluster/scenario/rotated.h"
 #include "tester/cluster/tape/settings_table.h"
 #include "tester/debug/shrink/story.h"
 #include "tester/debug/shrink/uses.h"
@@ -171,7 +172,8 @@ static struct cause *find_same_scenario(struct description *t,
 static bool keep_whole(const struct hunt *hunt, struct story *story,
                        const char *stem, FILE *to)
 {
-    const struct scenario *scenario = story->prober.test->scenario;
+    const struct scenario *scenario =
+        scenario_at(story->prober.test, story->prober.run.seed);
     char *content = NULL, block[BUFSIZ];
     size_t size;
     FILE *stream = text_stream(&content, &size);

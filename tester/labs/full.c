@@ -16,6 +16,10 @@ int full_begin(struct cluster *c)
     }
     control_flows(c);
     watch_saves(c);
+    if (members_now(c).voters == all_servers(c)) {
+        favour_a(c); /* the leader is then the only role */
+    }
+
     /* An election that was under way at the first commit is over by then. */
     agree_among(c, all_servers(c));
     sleep_ms(2500);

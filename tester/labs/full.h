@@ -10,9 +10,6 @@
 #include "tester/labs/registry.h"
 #include "tester/labs/strict.h"
 
-/* The set of servers 0 .. count - 1. */
-#define FIRST(count) ((1U << (count)) - 1)
-
 #define FULL_TEST(test, title, ...)                                            \
     LAB_TEST(test, title, .exact = true, .snapshots = true,                    \
              .time_limit_s = 1200, __VA_ARGS__)

@@ -7,7 +7,7 @@
 #include "tester/labs/full.h"
 
 #define OPEN_TEST(test, title)                                                 \
-    FULL_TEST(test, title, .part = "joint", .servers = 6, .voters = FIRST(3))
+    FULL_TEST(test, title, .part = "joint", .servers = 6, .voters = ROLES(3))
 
 /* One request each for a command, the joint entry, and the entry that ends it.
  */

@@ -6,7 +6,7 @@
 
 #define PARTIAL_TEST(test, title, count)                                       \
     FULL_TEST(test, title, .part = "partial", .servers = (count),              \
-              .voters = FIRST(count))
+              .voters = ROLES(count))
 
 /* The leader is of no use any more, and these servers must find another. */
 static void expect_successor(struct cluster *c, unsigned among, const char *why)

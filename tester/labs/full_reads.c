@@ -9,7 +9,7 @@
 
 #define READS_TEST(test, title, count)                                         \
     FULL_TEST(test, title, .part = "reads", .servers = (count),                \
-              .voters = FIRST(3))
+              .voters = ROLES(3))
 
 static int begin(struct cluster *c)
 {
@@ -270,7 +270,7 @@ READS_TEST(TestReadsLeaseAndTransfer,
 }
 
 LAB_TEST(TestReadsChurn, "random faults while all servers are asked to read",
-         .part = "reads", .servers = 3, .voters = FIRST(3), .snapshots = true,
+         .part = "reads", .servers = 3, .voters = ROLES(3), .snapshots = true,
          .own_stalls = true, .time_limit_s = 1200, .random = true)
 {
     require_call(c, CALL_READ);

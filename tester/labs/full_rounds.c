@@ -255,7 +255,7 @@ static void full_rounds(struct cluster *c, enum optional_call call,
 
 #define FULL_ROUNDS_TEST(test, title, its_part)                                \
     LAB_TEST(test, title, .part = (its_part), .servers = SERVERS,              \
-             .voters = FIRST(3), .snapshots = true, .own_stalls = true,        \
+             .voters = ROLES(3), .snapshots = true, .own_stalls = true,        \
              .time_limit_s = 1200, .random = true)
 
 FULL_ROUNDS_TEST(TestMembersRounds,

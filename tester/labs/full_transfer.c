@@ -4,7 +4,7 @@
 #include "tester/labs/full.h"
 
 #define TRANSFER_TEST(test, title)                                             \
-    FULL_TEST(test, title, .part = "transfer", .servers = 3, .voters = FIRST(3))
+    FULL_TEST(test, title, .part = "transfer", .servers = 3, .voters = ROLES(3))
 
 enum { TRANSFER_MS = 2000 };
 
@@ -236,7 +236,7 @@ TRANSFER_TEST(TestTransferRivals,
 }
 
 LAB_TEST(TestTransferChurn, "random faults while leaders hand over",
-         .part = "transfer", .servers = 4, .voters = FIRST(4),
+         .part = "transfer", .servers = 4, .voters = ROLES(4),
          .snapshots = true, .own_stalls = true, .time_limit_s = 1200,
          .random = true)
 {

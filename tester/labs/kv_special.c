@@ -9,6 +9,7 @@
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/labs/background.h"
+#include "tester/labs/strict.h"
 
 /* ---- Speed ---------------------------------------------------------------*/
 
@@ -216,11 +217,10 @@ void snapshot_rpc_test(struct cluster *c)
     kv_put(c, client, "a", "A");
     kv_check(c, client, "a", "A");
 
-    /* Server 2 misses many entries, and the others trim them from their logs.
-     */
-    const bool without_2[] = {true, true, false};
-    partition(c, without_2);
-    struct client *first = client_new(c, without_2);
+    /* C misses many entries, and the others trim them from their logs. */
+    const bool *without_c = SIDE_OF(BOTH(A, B));
+    partition(c, without_c);
+    struct client *first = client_new(c, without_c);
     for (int i = 0; i < PUTS; i++) {
         char number[16];
         snprintf(number, sizeof(number), "%d", i);
@@ -228,13 +228,12 @@ void snapshot_rpc_test(struct cluster *c)
     }
     sleep_ms(1000);
     kv_put(c, first, "b", "B");
-    fill_until_snapshot(c, without_2);
+    fill_until_snapshot(c, without_c);
 
-    /* Without server 1 a majority needs server 2: does the leader send it a
-     * snapshot? */
-    const bool without_1[] = {true, false, true};
-    partition(c, without_1);
-    struct client *second = client_new(c, without_1);
+    /* Without B a majority needs C: does the leader send it a snapshot? */
+    const bool *without_b = SIDE_OF(BOTH(A, C));
+    partition(c, without_b);
+    struct client *second = client_new(c, without_b);
     kv_put(c, second, "c", "C");
     kv_put(c, second, "d", "D");
     kv_check(c, second, "a", "A");
@@ -242,7 +241,7 @@ void snapshot_rpc_test(struct cluster *c)
     kv_check(c, second, "1", "1");
     kv_check(c, second, "49", "49");
 
-    /* Does server 1 catch up, too? */
+    /* Does B catch up, too? */
     connect_all(c);
     kv_put(c, client, "e", "E");
     kv_check(c, client, "c", "C");

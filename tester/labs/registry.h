@@ -26,6 +26,7 @@
                                          .file = __FILE__,                     \
                                          .line = __LINE__,                     \
                                          .body = body_##test,                  \
+                                         .rotates = true,                      \
                                          __VA_ARGS__};                         \
     static const struct lab_test *const entry_##test                           \
         __attribute__((LAB_TEST_USE(test), section("raftlab_tests"))) = &test; \

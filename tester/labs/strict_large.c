@@ -175,7 +175,7 @@ STRICT_TEST(TestStrictLargeSnapshots,
     if (sim_is_real()) {
         not_applicable(c, "begin", "links of real threads cannot be steered");
     }
-    control_flows(c);
+    favour_a(c);
     for (int i = 0; i < SERVERS; i++) {
         set_snapshots(c, i, SNAPSHOTS_NEVER, 0);
     }

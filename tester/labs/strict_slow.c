@@ -58,6 +58,7 @@ LAB_TEST(TestContractSlowReplies,
          .part = "C", .exact = true, .servers = 3, .before_saving = true)
 {
     control_flows(c);
+    favour_a(c);
     agree(c, random_value(c), ALL_SERVERS, RETRY);
     answer_late(c, check_one_leader(c));
 

@@ -67,6 +67,7 @@ void round_play_by_kind(struct round *r);
 void round_play_lull(struct round *r);
 void round_play_dense(struct round *r);
 void round_play_long(struct round *r);
+void round_play_chase(struct round *r);
 
 /* These two are for the sharded labs, whose plans spare no server. */
 void round_play_stragglers(struct round *r);

@@ -137,8 +137,9 @@ static const struct option_row option_rows[] = OPT_LIST(
 const struct command command_search = {
     .summary = "look for a short schedule that breaks a rule",
     .usage = "search [OPTIONS]",
-    .about = "Plays all schedules of a few steps, the shortest first, until "
-             "one breaks a rule. It confirms the finding with 20 seeds, "
+    .about = "Plays the schedules of a few steps, the shortest first and with "
+             "one numbering of the servers, until one breaks a rule. It "
+             "confirms the finding with 20 seeds, "
              "shortens it and writes it as a scenario for 'raftlab run'. For a "
              "key/value service, the steps include clerk calls. docs/search.md "
              "says what a search can miss.",

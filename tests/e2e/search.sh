@@ -46,21 +46,21 @@ fact "some of them were searched" $((passed == 1))
 
 if thorough; then
     for impl in raft raftcore; do
-        shows 0 '^nothing found: all schedules of up to 4 steps' \
+        shows 0 '^nothing found: the schedules of up to 4 steps' \
             search --depth 4 --impl "$build/$impl.so"
     done
-    shows 0 '^nothing found: all schedules of up to 3 steps' \
+    shows 0 '^nothing found: the schedules of up to 3 steps' \
         search --depth 3 --messages
     has '^steps tried: elect, stand, lead, submit, release, restart; left out: crash, crash_at, snapshot, append, get; no reply to a leader is held$'
-    shows 0 '^nothing found: all schedules of up to 3 steps' \
+    shows 0 '^nothing found: the schedules of up to 3 steps' \
         search --depth 3 --only elect,lead,append,get
 fi
-shows 0 '^nothing found in all schedules of up to [23] steps, and in some of' \
+shows 0 '^nothing found in the schedules of up to [23] steps, and in some of' \
     search --states 300
 
 thorough || facts_exit
 
-shows 0 '^ *nothing found in all schedules' grade search --lab raft --search 300 \
+shows 0 '^ *nothing found in the schedules' grade search --lab raft --search 300 \
     --json "$scratch/report.json"
 has '^ *also with one late request or reply of a vote \(elect, stand, release\): '
 has '^ *left out: lead, crash, crash_at, append, get; two late messages'

@@ -108,7 +108,7 @@ json_has "$report" '.score == 5 and .max_score == 15'
 # depth <plug-in>: how far a search with the budget of a grade gets.
 depth() {
     "$lab" search --states 20000 --impl "$1" -o "$scratch/found.json" |
-        sed -nE 's/.*all schedules of up to ([0-9]+) steps.*/\1/p' | xargs
+        sed -nE 's/.*the schedules of up to ([0-9]+) steps.*/\1/p' | xargs
 }
 read -ra ours <<<"$(depth build/plain/compact.so)"
 read -ra theirs <<<"$(depth $right/one-way-pre-vote.so)"

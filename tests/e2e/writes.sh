@@ -47,8 +47,8 @@ shows 3 'step 2: the Raft does not call persister_begin' run $story
 shows 1 '^found: 2 steps break a rule' search --only elect,submit,disk --depth 3 -j 1 \
     --impl "$scratch/ignores.so" -o "$scratch/found.json"
 holds 'one of them makes a disk fail' grep -q '"state": "failing"' "$scratch/found.json"
-shows 0 '^nothing found.* all schedules of up to 2 steps' search --only elect,submit,disk --depth 2 -j 1 --impl "$scratch/right.so"
-shows 0 '^nothing found.* all schedules of up to 2 steps' search --depth 2 -j 1 --impl $core
+shows 0 '^nothing found.* the schedules of up to 2 steps' search --only elect,submit,disk --depth 2 -j 1 --impl "$scratch/right.so"
+shows 0 '^nothing found.* the schedules of up to 2 steps' search --depth 2 -j 1 --impl $core
 shows 2 'needs a Raft that calls persister_begin' search --only elect,disk
 
 shows 0 '^also with one disk that holds or fails its writes' search --depth 3 -j 1 --impl "$scratch/right.so"

@@ -20,7 +20,7 @@ from judge import (LABS, Json, Patch, Refusal, digest_of_files, hunt, kept, muta
 from margin import ENOUGH, in_words, margin_of, should_fail_runs  # noqa: E402
 
 MODES = {"labs": "suites", "catalogue": "suites", "blind": "suites", "mechanical": "first"}  # all others: "grade"
-GENERATED = {"mechanical": 3, "references": 1, "seconds": 1}  # the corpora of mutate.sh, and their numbers of seeds
+GENERATED = {"mechanical": 3, "references": 1, "seconds": 1, "slips": 6}  # the corpora of mutate.sh, and their numbers of seeds
 COLUMNS = {"Not killed within 20 seeds, or in a default grade": "patch | harm | killed at | by a rule of another class | why",
            "Failing runs in a default grade": "corpus | should fail | 3 or more | 1 or 2: by luck | none | not measured",
            "Fewer than three failing runs in a default grade": "patch | failing runs | why"}

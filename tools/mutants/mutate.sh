@@ -5,16 +5,17 @@
 # Usage: tools/mutants/mutate.sh FOLDER
 set -eu
 cd "$(dirname "$0")/../.."
-drops=1
+drops=1 slips=0
 case ${1##*/} in
     mechanical) sources=(raft/*.c kvraft/*.c) drops=0 ;;
     references) sources=({fullraft,kvsrv*,kvraft1,shard*}/*.c) ;;
     seconds) sources=(tests/stages/{fullraft,kv*,lock,rsm,shard*}/*.c) ;;
+    slips) sources=(tests/stages/{raft,fullraft,rsm,kvraft,shard*}/*.c) slips=1 ;;
     *) exit 2 ;;
 esac
 mkdir -p "$1"
 # Code that only an earlier stage has becomes blank lines.
 for file in "${sources[@]}"; do
-    unifdef -b -x2 -DSTAGE=99 "$file" |
-        awk -v folder="$1" -v file="$file" -v drops=$drops -f tools/mutants/operators.awk
+    unifdef -b -x2 -DSTAGE=99 -USAVE_TAIL "$file" |
+        awk -v folder="$1" -v file="$file" -v drops=$drops -v slips=$slips -f tools/mutants/operators.awk
 done

@@ -18,7 +18,8 @@ enum disturbance {
     GAP_NEW_LOG = 4,  /* and then gets their entries, or their snapshot */
     GAP_AGAIN = 8,    /* and then is elected again */
     GAP_MORE = 16,    /* the leader commits more, and A's service compacts */
-    GAP_LAST = GAP_MORE,
+    GAP_REPLIES = 32, /* the answers for which A still waits arrive */
+    GAP_LAST = GAP_REPLIES,
 };
 
 struct gap_round;

@@ -104,10 +104,30 @@ SWARM_TEST(TestAbsencesRaft,
     raft_rounds(c, LONG_ROUNDS, 2);
 }
 
+/* B3, after servers have led several times. Retries and elections may go on for
+ * a while, so one such second among many is enough. */
+static void demand_idle_second(struct cluster *c)
+{
+    enum { SECONDS = 30, RPCS_MOST = 60 };
+    uint64_t least = UINT64_MAX;
+    for (int i = 0; i < SECONDS && least > RPCS_MOST; i++) {
+        uint64_t before = rpc_count(c);
+        sleep_ms(1000);
+        uint64_t used = rpc_count(c) - before;
+        least = used < least ? used : least;
+    }
+
+    REQUIRE(c, least <= RPCS_MOST, "RPC count",
+            "after the faults, the servers received at least %d RPCs in each "
+            "of %d idle seconds; the limit is %d",
+            (int)least, SECONDS, RPCS_MOST);
+}
+
 SWARM_TEST(TestRoundsRaft, "rounds of every kind, with slow disks and stalls",
-           .servers = 3, .snapshots = true)
+           .servers = 3, .snapshots = true, .checks_terms = true)
 {
     raft_rounds(c, ALL_ROUNDS, 4);
+    demand_idle_second(c);
 }
 
 /* ---- With a key/value service -------------------------------------------*/

@@ -39,6 +39,14 @@ void compact_all(struct cluster *c);
 void full_expect_stays(struct cluster *c, int leader, unsigned among,
                        const char *why);
 
+/* ---- Transfers (full_transfer.c) ----------------------------------------*/
+
+/* Both need a good network, and a leader that no election threatens. Let it
+ * hand over to a drawn voter while entries are on their way (X11); crash a
+ * voter, and let it try to hand over to that one (X12). */
+void expect_drawn_transfer(struct cluster *c, int leader);
+void expect_transfer_given_up(struct cluster *c, int leader, int target);
+
 /* ---- An open change (full_joint.c) --------------------------------------*/
 
 /* A change from `old` to the other voters, stopped halfway by a partition. */

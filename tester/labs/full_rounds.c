@@ -235,6 +235,73 @@ static void demand_progress(struct cluster *c)
     }
 }
 
+/* ---- After the last round ------------------------------------------------*/
+
+/* Return a leader that has kept its term until every transfer and election of
+ * the rounds is over, and a removed leader has had to leave (X6). */
+static int await_lasting_leader(struct cluster *c)
+{
+    enum { TRIES = 15 };
+    for (int i = 0; i < TRIES; i++) {
+        int leader = agree_among(c, all_servers(c));
+        uint64_t term = state_of(c, leader).term;
+        sleep_ms(STEP_DOWN_MS);
+
+        struct raft_state state = state_of(c, leader);
+        if (state.is_leader && state.term == term) {
+            return leader;
+        }
+    }
+    cluster_fail(HERE(c), "a leader with a quorum stays",
+                 "the faults have ended, but %d leaders in a row have stepped "
+                 "down within 4 s",
+                 TRIES);
+}
+
+static unsigned other_voters(const struct cluster *c, int leader)
+{
+    return (unsigned)members_now(c).voters & ~SERVER(leader);
+}
+
+/* X6, and then X1 and X5: the leader keeps its learners, and one voter too few.
+ */
+static void demand_step_down(struct cluster *c)
+{
+    int leader = await_lasting_leader(c);
+    unsigned voters = (unsigned)members_now(c).voters, away = 0;
+    REQUIRE(c, is_in(voters, leader), "a removed leader steps down",
+            "server %d still leads 4 s after its removal was committed",
+            leader);
+    if (other_voters(c, leader) == 0) {
+        return;
+    }
+
+    while (2 * __builtin_popcount(away) < __builtin_popcount(voters)) {
+        away |= SERVER(chance_member(c, other_voters(c, leader) & ~away));
+    }
+    test_partition(c, away);
+    sleep_ms(STEP_DOWN_MS);
+    REQUIRE(c, !state_of(c, leader).is_leader,
+            "a leader without a quorum steps down",
+            "server %d still leads after it has heard from no majority of the "
+            "voters for 4 s",
+            leader);
+    cluster_connect_all(c);
+}
+
+static void demand_transfers(struct cluster *c)
+{
+    int leader = await_lasting_leader(c);
+    if (__builtin_popcountll(members_now(c).voters) == 1) {
+        return;
+    }
+    expect_drawn_transfer(c, leader);
+
+    leader = agree_among(c, all_servers(c));
+    int target = chance_member(c, other_voters(c, leader));
+    expect_transfer_given_up(c, leader, target);
+}
+
 /* ---- Tests ---------------------------------------------------------------*/
 
 static void full_rounds(struct cluster *c, enum optional_call call,
@@ -263,6 +330,7 @@ FULL_ROUNDS_TEST(TestMembersRounds,
                  "members")
 {
     full_rounds(c, CALL_CHANGE, 0);
+    demand_step_down(c);
 }
 
 FULL_ROUNDS_TEST(TestJointRounds,
@@ -281,6 +349,7 @@ FULL_ROUNDS_TEST(TestTransferRounds,
                  "transfer")
 {
     full_rounds(c, CALL_TRANSFER, TRANSFERS);
+    demand_transfers(c);
 }
 
 FULL_ROUNDS_TEST(TestReadsRounds,

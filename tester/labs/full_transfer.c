@@ -1,12 +1,13 @@
 /* full_transfer.c - part "transfer": a leader hands over to another voter.
  * Layer: tester/labs. Clauses: docs/raft-contract.md, X11 and X12. */
+#include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/labs/full.h"
 
 #define TRANSFER_TEST(test, title)                                             \
     FULL_TEST(test, title, .part = "transfer", .servers = 3, .voters = ROLES(3))
 
-enum { TRANSFER_MS = 2000 };
+enum { TRANSFER_MS = 2000, DRAWN_TRANSFERS = 12 };
 
 static int begin(struct cluster *c)
 {
@@ -29,7 +30,25 @@ static void expect_transfer(struct cluster *c, int leader, int target,
         }
         sleep_ms(REACTION_MS);
     }
-    agree_among(c, FIRST(3));
+    agree_among(c, all_servers(c));
+}
+
+/* Links of different speeds let the other voters get ahead of the target. */
+void expect_drawn_transfer(struct cluster *c, int leader)
+{
+    enum { DELAY_MS_MOST = 15, ENTRIES_MOST = 4 };
+    unsigned others = (unsigned)members_now(c).voters & ~SERVER(leader);
+    int target = chance_member(c, others);
+    for (int i = 0; i < server_count(c); i++) {
+        sim_ns most = (1 + lab_random(c, DELAY_MS_MOST)) * SIM_MS;
+        set_slow(c, i, (struct flow_delay){FLOW_UNIFORM, 0, most});
+    }
+
+    for (uint64_t left = 1 + lab_random(c, ENTRIES_MOST); left > 0; left--) {
+        sleep_ms(lab_random(c, REACTION_MS));
+        submit(c, leader, random_value(c));
+    }
+    expect_transfer(c, leader, target, true);
 }
 
 TRANSFER_TEST(TestTransferBasic, "X11: the leadership goes round all voters")
@@ -72,13 +91,14 @@ TRANSFER_TEST(TestTransferUnderLoad,
         sleep_ms(REACTION_MS);
     }
     expect_transfer(c, leader, target, true);
+
+    for (int i = 0; i < DRAWN_TRANSFERS; i++) {
+        expect_drawn_transfer(c, agree_among(c, FIRST(3)));
+    }
 }
 
-TRANSFER_TEST(TestTransferTargetDown,
-              "X12: a transfer to a server that is down is given up")
+void expect_transfer_given_up(struct cluster *c, int leader, int target)
 {
-    int leader = begin(c);
-    int target = next_of(c, leader, FIRST(3));
     crash(c, target);
     cluster_transfer(c, leader, target);
     sleep_ms(TRANSFER_MS + 100);
@@ -88,6 +108,13 @@ TRANSFER_TEST(TestTransferTargetDown,
             "the leader, server %d, still refuses commands 2 s after it began "
             "a transfer to server %d, which is down",
             leader, target);
+}
+
+TRANSFER_TEST(TestTransferTargetDown,
+              "X12: a transfer to a server that is down is given up")
+{
+    int leader = begin(c);
+    expect_transfer_given_up(c, leader, next_of(c, leader, FIRST(3)));
     agree_among(c, FIRST(3));
 }
 

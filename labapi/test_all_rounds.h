@@ -30,9 +30,17 @@
  * It has no effect on .only_lulls and use_long_rounds(), and does not wait. */
 #define use_rounds_by_kind(c) test_use_rounds_by_kind(TEST_AT(c))
 
+/* A server that never fails still has a scheduler. In half of the later rounds
+ * of any kind, stall one thread of the .spared servers after another, each for
+ * up to so many milliseconds (0 to 100,000) and where it holds no lock. Choose
+ * a time that cannot make another server seem to have failed, unless your
+ * protocol tolerates that. It does not wait. */
+#define lab_stall_spared(c, most_ms) test_stall_spared(TEST_AT(c), most_ms)
+
 /* ---- What these macros expand to. Use only the macros. -------------------*/
 
 void test_use_all_rounds(struct cluster *c, const struct round_limits *limits);
 void test_use_rounds_by_kind(struct cluster *c);
+void test_stall_spared(struct cluster *c, int most_ms);
 
 #endif

@@ -93,7 +93,9 @@ static void play_round(struct round *r, enum round_phase phase)
 {
     round_begin(r, phase);
     r->is_last = phase == ROUND_LAST;
+    round_begin_spared_stalls(r);
     round_play_chosen(r);
+    round_end_spared_stalls();
     round_tell(ROUND_REPAIR, 0);
     round_end(r);
 }

@@ -114,6 +114,13 @@ int round_await_stop(const struct round *r, unsigned servers, int most_ms);
 bool round_try_crash(struct round *r, int server);
 void round_restart_crashed(struct round *r);
 
+/* ---- spared.c ------------------------------------------------------------*/
+
+/* Between these two, threads of the spared servers stall as far as the test
+ * allows. The second waits until the last stall is over. */
+void round_begin_spared_stalls(struct round *r);
+void round_end_spared_stalls(void);
+
 /* ---- scripted.c ----------------------------------------------------------*/
 
 /* Play the whole episode as episode_replace() says. False: it was not called.

@@ -25,6 +25,10 @@ enum { SETTLE_MS = 5000, BIG_BYTES = 50000 };
 
 #define ALL (SERVER(peer_count) - 1)
 
+/* The peer that has a role at this seed, and the set of only that peer. */
+#define PEER(c, role) lab_role(c, role, peer_count)
+#define ONLY(c, role) SERVER(PEER(c, role))
+
 static void start_with(struct cluster *c, int peer, int seq, struct bytes value)
 {
     struct slot slot = {seq, value};
@@ -116,7 +120,7 @@ static void check_max(struct cluster *c, int max)
 static int spread_done(struct cluster *c, int next, int min)
 {
     for (int i = 0; i < 2 * peer_count; i++) {
-        decide(c, SERVER(i % peer_count), next++);
+        decide(c, ONLY(c, i % peer_count), next++);
     }
     sleep_ms(1000);
     for (int peer = 0; peer < peer_count; peer++) {

@@ -2,6 +2,7 @@
  * inputs, under its faults.
  * Layer: tester/labs. docs/labs.md §10.7. */
 #include <limits.h>
+#include <stdio.h>
 
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/clients/history.h"
@@ -140,9 +141,35 @@ static void run_workload(struct cluster *c, struct background *change)
     load_end(c);
 }
 
+/* A table must grow, and come back from a snapshot. A service with a Raft gets
+ * fewer keys, because it may save all of them after each put. */
+static void check_many_keys(struct cluster *c)
+{
+    bool has_raft = role_has_raft(c->lab->test->service);
+    int count = has_raft ? 300 : 1100;
+    char key[KEY_BYTES];
+    struct client *client = client_new(c, NULL);
+    for (int i = 0; i < count; i++) {
+        snprintf(key, sizeof(key), "K%d", i);
+        kv_put(c, client, key, key);
+    }
+
+    if (has_raft) {
+        restart(c, 0);
+    }
+    for (int i = 0; i < count; i++) {
+        snprintf(key, sizeof(key), "K%d", i);
+        client_check(HERE(c), client, key, key);
+    }
+    client_free(c, client);
+}
+
 static void unsharded_test(struct cluster *c)
 {
     run_workload(c, NULL);
+    if (server_count(c) == 1 && chance_rotated(c, 1, 8) == 0) {
+        check_many_keys(c);
+    }
 }
 
 static void run_sharded(struct cluster *c, enum role role,
@@ -188,6 +215,42 @@ static void administer(struct cluster *c, struct background *call)
     }
 }
 
+static void join_alone(struct cluster *c, struct background *call)
+{
+    map_change(c, call->client, JOIN, *(const int *)call->argument);
+}
+
+/* Each of a few joins is interrupted at another moment, and many new clerks
+ * make a change before it is sent again. The gids from `gid` on must be free.
+ */
+static void retry_after_crowd(struct cluster *c, struct client *checker,
+                              int gid)
+{
+    enum { JOINS = 12, CROWD = 140 };
+    struct background joins[JOINS];
+    int gids[JOINS], count = 0;
+    for (bool more = true; more && count < JOINS; count++) {
+        gids[count] = gid++;
+        joins[count] =
+            (struct background){"a join", join_alone, client_new(c, NULL),
+                                .argument = &gids[count]};
+        more = interrupt(c, &joins[count], count);
+    }
+
+    for (int i = 0; i < CROWD; i++) {
+        struct client *client = client_new(c, NULL);
+        cluster_map_change(HERE(c), client,
+                           i % 2 ? MAP_CALL(LEAVE, gid) : MAP_CALL(JOIN, gid));
+        client_free(c, client);
+    }
+
+    for (int i = 0; i < count; i++) {
+        resume(c, &joins[i]);
+        client_free(c, joins[i].client);
+    }
+    check_maps(c, checker);
+}
+
 /* An administrator's gids agree in their low 16 bits, and span all of int. */
 static void ctrler_test(struct cluster *c)
 {
@@ -223,6 +286,9 @@ static void ctrler_test(struct cluster *c)
             int shard = (int)lab_random(c, SHARD_COUNT);
             reconfigure(c, checker, MOVE, shard, gid);
         }
+    }
+    if (server_count(c) == 1 && chance_rotated(c, 1, 4) == 0) {
+        retry_after_crowd(c, checker, 1 + ADMINS);
     }
     for (int i = 0; i < ADMINS; i++) {
         client_free(c, admins[i].call.client);
@@ -284,7 +350,7 @@ static void rsm_test(struct cluster *c)
     {role, .count = 1, .servers = 1, .first_gid = SHARDKV1_FIRST_GID},         \
         {role, .count = 1, .servers = 4, .first_gid = 0x7fff0001},             \
     {                                                                          \
-        role, .count = 1, .servers = 5, .first_gid = 0x10001                   \
+        role, .count = 1, .servers = 7, .first_gid = 0x10001                   \
     }
 static const struct lab_groups shardkv_groups[] = {
     {ROLE_CTRLER, .count = 1, .servers = 2}, GROUPS_OF(ROLE_SHARDKV), {0}};
@@ -328,10 +394,10 @@ WORKLOAD_TEST(TestWorkloadFourCtrler, ctrler_test, "the same with four servers",
               .service = ROLE_CTRLER, .servers = 4)
 
 WORKLOAD_TEST(TestWorkloadShard, shardkv_test,
-              "any keys, clerk ids and gids, and groups of 1, 4 and 5 servers",
-              .service = ROLE_SHARDKV, .servers = 12, .groups = shardkv_groups,
+              "any keys, clerk ids and gids, and groups of 1, 4 and 7 servers",
+              .service = ROLE_SHARDKV, .servers = 14, .groups = shardkv_groups,
               SNAPSHOTS)
 WORKLOAD_TEST(TestWorkloadShardKV1, shardkv1_test,
-              "any keys, versions and gids, and groups of 1, 4 and 5 servers",
-              .service = ROLE_SHARDKV1, .servers = 11,
+              "any keys, versions and gids, and groups of 1, 4 and 7 servers",
+              .service = ROLE_SHARDKV1, .servers = 13,
               .groups = shardkv1_groups, SNAPSHOTS)

@@ -2,6 +2,8 @@
  * Layer: tester/labs. See moves.h. */
 #include "tester/labs/moves.h"
 
+#include <stdlib.h>
+
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/flows.h"
@@ -9,15 +11,20 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/leader.h"
 #include "tester/cluster/harness/partition.h"
+#include "tester/cluster/harness/saved_sizes.h"
 #include "tester/cluster/harness/servers.h"
 #include "tester/labs/background.h"
 #include "tester/labs/depose.h"
+#include "tester/labs/kv_memory.h"
+#include "tester/labs/old_copies.h"
+#include "tester/labs/shard_roles.h"
 #include "tester/labs/stock.h"
 #include "tester/labs/watched_load.h"
 
 enum {
     ROUNDS = 2,
     CLIENTS_MOST = 4,
+    MARKS = 3,
     CHANGES_MOST = 32,         /* in a round */
     MOVED_BYTES_MOST = 300000, /* likewise, to limit the cost */
     BACKLOG_MOST = 8,          /* of changes that nobody has waited for: D6 */
@@ -48,11 +55,18 @@ static int shard_of_key(const struct cluster *c, int number)
         ->shard_of(workload_key(moves.load, number));
 }
 
+static int busiest_shard(const struct cluster *c)
+{
+    return shard_of_key(c,
+                        chance_rotated(c, 0, workload_key_count(moves.load)));
+}
+
 /* Most bugs need one shard to move several times. */
 int draw_busy_shard(struct cluster *c)
 {
     uint64_t keys = (uint64_t)workload_key_count(moves.load);
-    return shard_of_key(c, chance_one_in(c, 6) ? (int)lab_random(c, keys) : 0);
+    return chance_one_in(c, 6) ? shard_of_key(c, (int)lab_random(c, keys))
+                               : busiest_shard(c);
 }
 
 static void draw_pace(struct cluster *c)
@@ -75,7 +89,7 @@ bool await_next_change(struct cluster *c)
         moves.changes_left % moves.writes_every == 0 && !moves.is_quiet &&
         !moves.is_writing) {
         moves.is_writing = true;
-        stock_add(c, load_reader(), shard_of_key(c, 0));
+        stock_add(c, load_reader(), busiest_shard(c));
         moves.is_writing = false;
     }
     if (moves.changes_left > 0) {
@@ -174,6 +188,70 @@ static void move_without_minorities(struct cluster *c)
     client_connect(c, load_reader(), NULL);
 }
 
+/* ---- Old copies ----------------------------------------------------------*/
+
+static struct mark {
+    int shard;
+    char key[KEY_BYTES];
+    char *value;
+} marks[MARKS];
+
+static int keys_tried;
+
+static int shard_after(const struct cluster *c, int shard, int distance)
+{
+    return (shard + distance) % role_info(c->lab->test->service)->shards;
+}
+
+static void write_marks(struct cluster *c)
+{
+    enum { DISTANCE = 3 };
+    for (int i = 0; i < MARKS; i++) {
+        struct mark *mark = &marks[i];
+        mark->shard = shard_after(c, busiest_shard(c), i * DISTANCE);
+        mark->value = random_text(c, MARK_BYTES);
+        find_key(c, mark->shard, &keys_tried, mark->key);
+        client_put(c, load_reader(), mark->key, mark->value);
+        stock_add(c, load_reader(), mark->shard);
+    }
+}
+
+static bool has_old_copy(struct cluster *c, const struct mark *mark, int group)
+{
+    return snapshot_with(c, group, bytes_of_text(mark->value)) >= 0 &&
+           moves.mover->owner_of(c, mark->shard) != group;
+}
+
+/* A group need not make a snapshot until its log grows, so it gets another
+ * shard to serve. The time allows for a backlog of changes before the 10 s. */
+static void demand_deletion(struct cluster *c, const struct mark *mark,
+                            int group)
+{
+    char filler_key[KEY_BYTES];
+    int other = shard_after(c, mark->shard, 1);
+    find_key(c, other, &keys_tried, filler_key);
+    moves.mover->give(c, other, group);
+
+    int owner = moves.mover->owner_of(c, mark->shard);
+    if (owner != group) {
+        await_deletion(c, load_reader(),
+                       (struct old_copy){mark->key, mark->value, group, owner,
+                                         filler_key, .seconds = 60});
+    }
+}
+
+static void check_marks(struct cluster *c)
+{
+    for (int i = 0; i < MARKS; i++) {
+        for (int group = 1; group < group_count(c); group++) {
+            if (has_old_copy(c, &marks[i], group)) {
+                demand_deletion(c, &marks[i], group);
+            }
+        }
+        free(marks[i].value);
+    }
+}
+
 /* ---- The rounds ----------------------------------------------------------*/
 
 static void work_briefly(struct cluster *c)
@@ -221,9 +299,12 @@ void play_moves(struct cluster *c, const struct mover *mover)
     moves.is_quiet = chance_one_in(c, 6);
 
     load_read(c);
+    if (mover->give) {
+        write_marks(HERE(c));
+    }
     moves.stock_bytes = stock_write(
         c, STOCK_KEYS_TIMES_SERVERS / group_size(c, group_count(c) - 1),
-        shard_of_key(c, 0));
+        busiest_shard(c));
     moves.sleeper = client_new(c, NULL);
     wake_sleeper(c);
     work_briefly(c);
@@ -239,6 +320,9 @@ void play_moves(struct cluster *c, const struct mover *mover)
     stock_read(c, load_reader());
     load_read(c);
     check_linearizable(c);
+    if (mover->give) {
+        check_marks(HERE(c));
+    }
     client_free(c, moves.sleeper);
     load_end(c);
 }

@@ -21,6 +21,12 @@ struct mover {
     void (*change)(struct cluster *c);
 
     bool returns_early; /* a change, before its shards have moved */
+
+    /* After the rounds: return the group that owns a shard; let a group own
+     * one, perhaps by a join that moves others too. If `give` is NULL, old
+     * copies of shards may stay. */
+    int (*owner_of)(struct cluster *c, int shard);
+    void (*give)(struct cluster *c, int shard, int group);
 };
 
 /* Write a stock, play the rounds, and read the stock again. The first

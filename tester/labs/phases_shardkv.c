@@ -41,8 +41,8 @@ struct trip {
     struct sharded *s;
     struct traveller t;
     struct boundary between;
-    int leaders[AWAY + 1]; /* when the move was stopped */
-    bool deletes;          /* old copies must go */
+    int leaders[GROUPS + 1]; /* when the move was stopped */
+    bool deletes;            /* old copies must go */
 };
 
 /* False: the move has no such phase. */
@@ -51,11 +51,12 @@ static bool stop_move(struct cluster *c, struct trip *trip, int phase)
     unsigned speakers = 0;
     boundary_close(c, &trip->between);
     if (phase < BOTH_KNOW) {
-        set_between(c, phase == ONLY_SENDER ? AWAY : HOME, CTRLER, FLOW_DROP);
+        set_between(c, phase == ONLY_SENDER ? AWAY(c) : HOME(c), CTRLER,
+                    FLOW_DROP);
     }
-    CHANGE(c, trip->s, MOVE, 0, AWAY);
+    CHANGE(c, trip->s, MOVE, MOVING(c), AWAY(c));
     sleep_ms(NOTICE_MS);
-    for (int group = HOME; group <= AWAY; group++) {
+    for (int group = 1; group <= GROUPS; group++) {
         trip->leaders[group] = await_leader(c, group);
         speakers |= SERVER(trip->leaders[group]);
     }
@@ -73,7 +74,7 @@ static void begin_fault(struct cluster *c, struct trip *trip, enum fault fault)
     if (fault == RESTART) {
         restart_groups(HERE(c));
     }
-    for (int group = HOME; group <= AWAY; group++) {
+    for (int group = 1; group <= GROUPS; group++) {
         if (replaces_leaders(fault)) {
             sever_leader(c, group, trip->leaders[group]);
             replace_leader(c, group, trip->leaders[group], LEADER_CUT_OFF);
@@ -87,7 +88,7 @@ static void begin_fault(struct cluster *c, struct trip *trip, enum fault fault)
  * it has been waiting since before its successor completed the move. */
 static void end_fault(struct cluster *c, struct trip *trip, enum fault fault)
 {
-    for (int group = HOME; group <= AWAY; group++) {
+    for (int group = 1; group <= GROUPS; group++) {
         set_between(c, group, CTRLER, FLOW_PASS);
         if (replaces_leaders(fault) &&
             !elect_again(c, group, trip->leaders[group])) {
@@ -111,7 +112,7 @@ static void expect_arrival(struct cluster *c, struct trip *trip, int from)
 {
     use_shard(HERE(c), &trip->t, &trip->between, 1, 0);
     if (trip->deletes) {
-        check_gone(HERE(c), &trip->t, from, "lost shards are deleted");
+        check_gone(HERE(c), &trip->t, from);
     }
 }
 
@@ -120,18 +121,18 @@ static void expect_arrival(struct cluster *c, struct trip *trip, int from)
 static int go_on(struct cluster *c, struct trip *trip, enum fault fault)
 {
     boundary_open(c, &trip->between);
-    for (int group = HOME; fault != CTRLER_CUT_OFF && group <= AWAY; group++) {
+    for (int group = 1; fault != CTRLER_CUT_OFF && group <= GROUPS; group++) {
         set_between(c, group, CTRLER, FLOW_PASS);
     }
     if (!is_served(trip) || fault != LEADERS_RETURN_LATE) {
-        return AWAY;
+        return AWAY(c);
     }
     finish(c, &trip->t.near);
-    CHANGE(c, trip->s, MOVE, 0, HOME);
+    CHANGE(c, trip->s, MOVE, MOVING(c), HOME(c));
     sleep_ms(2 * NOTICE_MS);
     background_start(c, &trip->t.near);
     is_served(trip);
-    return HOME;
+    return HOME(c);
 }
 
 /* Nothing is demanded until all messages flow again, because a correct server
@@ -139,8 +140,8 @@ static int go_on(struct cluster *c, struct trip *trip, enum fault fault)
 static bool round_trip(struct cluster *c, struct trip *trip, int phase,
                        enum fault fault)
 {
-    const char *key = trip->s->keys[0];
-    int owner = AWAY;
+    const char *key = trip->s->keys[MOVING(c)];
+    int owner = AWAY(c);
     renew_time_limit(ROUND_LIMIT_S);
     bool stopped = stop_move(c, trip, phase);
     if (stopped) {
@@ -160,12 +161,12 @@ static bool round_trip(struct cluster *c, struct trip *trip, int phase,
     boundary_release(c, &trip->between);
     check_shards_answer(c, &key, 1);
     finish(c, &trip->t.near);
-    if (owner == AWAY) {
-        expect_arrival(c, trip, HOME);
-        CHANGE(c, trip->s, MOVE, 0, HOME);
+    if (owner == AWAY(c)) {
+        expect_arrival(c, trip, HOME(c));
+        CHANGE(c, trip->s, MOVE, MOVING(c), HOME(c));
         check_shards_answer(c, &key, 1);
     }
-    expect_arrival(c, trip, AWAY);
+    expect_arrival(c, trip, AWAY(c));
     recall_clerk(HERE(c), &trip->t);
     return stopped;
 }
@@ -175,12 +176,12 @@ static void move_test(struct cluster *c, bool deletes)
     require_control(c);
     renew_time_limit(ROUND_LIMIT_S);
     struct trip trip = {.s = sharded_begin(c, SHARD_COUNT),
-                        .between = boundary_of_groups(c, HOME, AWAY),
+                        .between = boundary_of_groups(c, HOME(c), AWAY(c)),
                         .deletes = deletes};
     CHANGE(c, trip.s, JOIN, G1, G2);
-    struct shard_map map = CHANGE(c, trip.s, MOVE, 0, HOME);
+    struct shard_map map = CHANGE(c, trip.s, MOVE, MOVING(c), HOME(c));
     put_keys(HERE(c), trip.s, 5);
-    traveller_begin(HERE(c), &trip.t, trip.s->keys[0], map.owners);
+    traveller_begin(HERE(c), &trip.t, trip.s->keys[MOVING(c)], map.owners);
     int phase = ONLY_SENDER;
     /* What must be deleted is forgotten in a restart, or with a leader. */
     int faults = deletes ? CTRLER_CUT_OFF : FAULTS;
@@ -253,9 +254,9 @@ static void set_requests(struct cluster *c, const struct boundary *between,
 static void move_and_write(struct cluster *c, struct sharded *s, int group)
 {
     renew_time_limit(ROUND_LIMIT_S);
-    CHANGE(c, s, MOVE, 0, group);
+    CHANGE(c, s, MOVE, MOVING(c), group);
     struct client *clerk = client_new(c, NULL); /* it knows the move */
-    append_key(HERE(c), s, clerk, 0, 2);
+    append_key(HERE(c), s, clerk, MOVING(c), 2);
     client_free(c, clerk);
 }
 
@@ -276,16 +277,16 @@ static void elect_laggard(struct cluster *c, struct sharded *s, int group)
     enum { LAG_MS = 4000 };
     int leader = await_leader(c, group);
     delay_followers(c, group, leader, LAG_MS);
-    move_and_write(c, s, AWAY);
-    move_and_write(c, s, HOME);
+    move_and_write(c, s, AWAY(c));
+    move_and_write(c, s, HOME(c));
     sever_leader(c, group, leader);
     replace_leader(c, group, leader, LEADER_CUT_OFF);
     sleep_ms(NOTICE_MS);
     delay_followers(c, group, leader, 0);
     sleep_ms(NOTICE_MS);
-    check_key(HERE(c), s, s->clerk, 0);
-    move_and_write(c, s, AWAY);
-    move_and_write(c, s, HOME);
+    check_key(HERE(c), s, s->clerk, MOVING(c));
+    move_and_write(c, s, AWAY(c));
+    move_and_write(c, s, HOME(c));
 }
 
 MOVE_TEST(TestPhasesShuttle,
@@ -294,21 +295,21 @@ MOVE_TEST(TestPhasesShuttle,
     enum { LEGS = 24, LOSS_S = 8 };
     require_control(c);
     renew_time_limit(ROUND_LIMIT_S);
-    struct sharded *s = sharded_begin(c, 1);
-    struct sieve sieve = {.between = boundary_of_groups(c, HOME, AWAY)};
+    struct sharded *s = sharded_begin(c, SHARD_COUNT);
+    struct sieve sieve = {.between = boundary_of_groups(c, HOME(c), AWAY(c))};
     CHANGE(c, s, JOIN, G1, G2);
-    CHANGE(c, s, MOVE, 0, HOME);
-    put_keys(HERE(c), s, 5);
+    CHANGE(c, s, MOVE, MOVING(c), HOME(c));
+    put_key(HERE(c), s, MOVING(c), 5);
     set_requests(c, &sieve.between, FLOW_HOLD);
     struct helper *sifter = spawn(c, sift, &sieve);
     for (int leg = 0; leg < LEGS; leg++) {
         sieve.loses_until = sim_now() + LOSS_S * SIM_SECOND;
-        move_and_write(c, s, leg % 2 == 0 ? AWAY : HOME);
+        move_and_write(c, s, leg % 2 == 0 ? AWAY(c) : HOME(c));
     }
     set_requests(c, &sieve.between, FLOW_PASS);
     sieve.over = true;
     join(sifter);
-    for (int group = HOME; group <= AWAY; group++) {
+    for (int group = 1; group <= GROUPS; group++) {
         elect_laggard(c, s, group);
     }
     sharded_end(c, s);

@@ -14,7 +14,8 @@
 
 /* The controllers that are stopped. That of the deployment takes over. */
 enum { CHANGER, RECOVERER, STOPPED_MAX };
-enum { STORE = 0 }; /* the kvsrv1 server */
+enum { STORE = 0 };                       /* the kvsrv1 server */
+enum { SECOND = SHARDKV1_FIRST_GID + 1 }; /* the group that joins */
 
 struct trip {
     struct deployment *d;
@@ -38,8 +39,9 @@ static void begin(struct cluster *c, struct trip *trip)
     control_clients(c, CONTROLLED_CLIENTS_MAX);
     renew_time_limit(ROUND_LIMIT_S);
     *trip = (struct trip){.d = deploy(c, 1)};
-    join_groups(c, trip->d, AWAY, AWAY);
-    trip->home = layout_move(query(c, trip->d->controller), "k", HOME);
+    join_groups(c, trip->d, SECOND, SECOND);
+    trip->home =
+        layout_move(query(c, trip->d->controller), moving_key(c), HOME(c));
     change_to(c, trip->d->controller, trip->home);
     trip->calls[CHANGER] = change_call(c, &trip->away);
     trip->calls[RECOVERER] = (struct background){
@@ -47,7 +49,7 @@ static void begin(struct cluster *c, struct trip *trip)
     for (int i = 0; i < STOPPED_MAX; i++) {
         trip->wires[i] = boundary_of_client(c, trip->calls[i].client);
     }
-    traveller_begin(HERE(c), &trip->t, "k", trip->home.owners);
+    traveller_begin(HERE(c), &trip->t, moving_key(c), trip->home.owners);
 }
 
 static void end(struct cluster *c, struct trip *trip)
@@ -77,9 +79,9 @@ static bool stop_call(struct cluster *c, struct trip *trip, int phase,
 {
     struct background *call = &trip->calls[trip->started];
     struct boundary *wires = &trip->wires[trip->started++];
-    unsigned speakers = SERVER(await_leader(c, HOME));
-    speakers |= SERVER(await_leader(c, AWAY)) | (store ? SERVER(STORE) : 0);
-    trip->away = layout_move(trip->home, "k", AWAY);
+    unsigned speakers = SERVER(await_leader(c, HOME(c)));
+    speakers |= SERVER(await_leader(c, AWAY(c))) | (store ? SERVER(STORE) : 0);
+    trip->away = layout_move(trip->home, moving_key(c), AWAY(c));
     background_start(c, call);
     bool stopped = boundary_stop(c, wires, speakers, phase, &call->returned);
     if (stopped) {
@@ -94,16 +96,16 @@ static void expect_arrival(struct cluster *c, struct trip *trip, int from,
                            bool old_calls_resume)
 {
     int resumed = old_calls_resume ? trip->started : 0;
-    check_gone(HERE(c), &trip->t, from, "a change is carried out");
+    check_gone(HERE(c), &trip->t, from);
     use_shard(HERE(c), &trip->t, trip->wires, STOPPED_MAX, resumed);
     for (int i = 0; i < resumed; i++) {
         finish(c, &trip->calls[i]);
     }
     trip->started -= resumed;
     expect_layout(c, trip->d->controller,
-                  from == HOME ? trip->away : trip->home,
+                  from == HOME(c) ? trip->away : trip->home,
                   "the late requests of an old controller");
-    check_gone(HERE(c), &trip->t, from, "a change is carried out");
+    check_gone(HERE(c), &trip->t, from);
 }
 
 /* Another controller finishes the change, or makes it if it has not begun, and
@@ -123,11 +125,11 @@ static void round_trip(struct cluster *c, struct trip *trip, bool restart)
     finish(c, &recovery);
     finish(c, &trip->t.near);
     change_to(c, heir, trip->away);
-    expect_arrival(c, trip, HOME, lab_random(c, 2) == 0);
+    expect_arrival(c, trip, HOME(c), lab_random(c, 2) == 0);
 
-    trip->home = layout_move(trip->away, "k", HOME);
+    trip->home = layout_move(trip->away, moving_key(c), HOME(c));
     change_to(c, heir, trip->home);
-    expect_arrival(c, trip, AWAY, true);
+    expect_arrival(c, trip, AWAY(c), true);
     recall_clerk(HERE(c), &trip->t);
 }
 
@@ -194,17 +196,19 @@ SHARDKV1_TEST(TestPhasesSuperseded,
     int phase = 1;
     for (int round = 0;; round++) {
         renew_time_limit(ROUND_LIMIT_S);
-        join_groups(c, d, AWAY, AWAY);
-        next = layout_toggle(query(c, d->controller), AWAY);
-        unsigned speakers = SERVER(STORE) | SERVER(await_leader(c, HOME));
-        speakers |= SERVER(await_leader(c, AWAY));
+        join_groups(c, d, SECOND, SECOND);
+        next = layout_toggle(query(c, d->controller), SECOND);
+        unsigned speakers =
+            SERVER(STORE) | SERVER(await_leader(c, SHARDKV1_FIRST_GID));
+        speakers |= SERVER(await_leader(c, SECOND));
         background_start(c, &old);
         bool stopped = boundary_stop(c, &wires, speakers, phase, &old.returned);
         note_silence(c, stopped, &old);
         controller_recover(HERE(c), d->controller);
         change_to(c, d->controller, next);
-        history_note_fault(c->lab, "group %d has left, and is shut down", AWAY);
-        crash_group(c, AWAY);
+        history_note_fault(c->lab, "group %d has left, and is shut down",
+                           SECOND);
+        crash_group(c, SECOND);
         boundary_release(c, &wires);
         finish(c, &old);
         expect_layout(c, d->controller, next,

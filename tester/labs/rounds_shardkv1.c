@@ -198,6 +198,25 @@ static void change_once(struct cluster *c)
     run_steward(c, "shardkv1_change", change_alone);
 }
 
+static int owner_of(struct cluster *c, int shard)
+{
+    return query(c, steward).owners[shard];
+}
+
+static void give(struct cluster *c, int shard, int group)
+{
+    struct layout next = query(c, steward);
+    if (next.owners[shard] == group) {
+        return;
+    }
+
+    next.number++;
+    next.members |= 1U << group;
+    next.owners[shard] = group;
+    propose(c, steward, next);
+    expect_layout(c, steward, next, "shardkv1_change");
+}
+
 /* ---- The tests -----------------------------------------------------------*/
 
 static void configure(struct cluster *c)
@@ -223,7 +242,8 @@ static void moves_test(struct cluster *c, int count)
     }
 
     play_moves(c, &(struct mover){direct_controllers, settle_changes,
-                                  change_once, .returns_early = false});
+                                  change_once, .returns_early = false,
+                                  .owner_of = owner_of, .give = give});
 
     for (int i = 0; i < count; i++) {
         client_free(c, controllers[i].job.client);

@@ -7,6 +7,7 @@
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/labs/deployment.h"
+#include "tester/labs/shard_roles.h"
 
 /* ---- Changes that are stuck -----------------------------------------------*/
 
@@ -301,15 +302,15 @@ RECOVERY_TEST(
 
 enum meanwhile { NOTHING_ELSE, MOVE_BACK, RESTART_GROUPS };
 
-/* A controller is cut off somewhere in the move of key "k". Another finishes
+/* A controller is cut off somewhere in the move of a key. Another finishes
  * that, or makes the same change; the key changes, and perhaps moves back. */
 static bool overtake(struct cluster *c, struct deployment *d,
                      struct background *old, int round,
                      enum meanwhile meanwhile)
 {
     struct layout now = query(c, d->controller), *next = old->argument;
-    int from = layout_owner(&now, "k");
-    *next = layout_move(now, "k", 3 - from);
+    int from = layout_owner(&now, moving_key(c));
+    *next = layout_move(now, moving_key(c), 3 - from);
     bool more = interrupt(c, old, round);
     sleep_ms(10); /* a request that has left arrives */
     for (int gid = 1; meanwhile == RESTART_GROUPS && gid <= 2; gid++) {
@@ -317,14 +318,14 @@ static bool overtake(struct cluster *c, struct deployment *d,
         start_group(c, gid);
     }
     controller_recover(HERE(c), d->controller);
-    update(c, d->clerk, "k");
+    update(c, d->clerk, moving_key(c));
     change_to(c, d->controller, *next);
     if (meanwhile == MOVE_BACK) {
-        change_to(c, d->controller, layout_move(*next, "k", from));
+        change_to(c, d->controller, layout_move(*next, moving_key(c), from));
     }
-    update(c, d->clerk, "k");
+    update(c, d->clerk, moving_key(c));
     resume(c, old);
-    check_served(c, d, "k");
+    check_served(c, d, moving_key(c));
     check_linearizable(c);
     return more;
 }

@@ -6,6 +6,7 @@
 #include "tester/cluster/harness/flows.h"
 #include "tester/labs/background.h"
 #include "tester/labs/depose.h"
+#include "tester/labs/shard_roles.h"
 #include "tester/labs/sharded.h"
 
 /* Within this, most services notice a configuration, or send a request again.
@@ -44,23 +45,23 @@ static bool hold_reply(struct cluster *c, int a, int b, int nth,
     return false;
 }
 
-static void check_shard_0(struct cluster *c, struct sharded *s)
+static void check_moving(struct cluster *c, struct sharded *s)
 {
-    const char *key = s->keys[0];
+    const char *key = s->keys[MOVING(c)];
     check_shards_answer(c, &key, 1);
-    check_key(HERE(c), s, s->clerk, 0);
-    append_key(HERE(c), s, s->clerk, 0, 5);
+    check_key(HERE(c), s, s->clerk, MOVING(c));
+    append_key(HERE(c), s, s->clerk, MOVING(c), 5);
 }
 
-/* Move shard 0 from G1 to G2. Only the leaders reach each other, and only when
- * both know of the move: so refusals do not shift the numbers of the replies
- * from one move to the next. False: the move had no such reply. */
+/* Move the shard from HOME to AWAY. Only the leaders reach each other, and only
+ * when both know of the move: so refusals do not shift the numbers of the
+ * replies from one move to the next. False: the move had no such reply. */
 static bool move_with(struct cluster *c, struct sharded *s,
                       struct strike strike)
 {
     struct flow_message reply;
     set_between(c, strike.victim, strike.other, FLOW_DROP);
-    CHANGE(c, s, MOVE, 0, G2);
+    CHANGE(c, s, MOVE, MOVING(c), AWAY(c));
     sleep_ms(NOTICE_MS);
     int victim = await_leader(c, strike.victim);
     int other = await_leader(c, strike.other);
@@ -78,10 +79,10 @@ static bool move_with(struct cluster *c, struct sharded *s,
         replace_leader(c, strike.victim, victim, strike.fault);
     }
     set_between(c, strike.victim, strike.other, FLOW_PASS);
-    check_shard_0(c, s);
+    check_moving(c, s);
     /* Without a fault, which could free a group that is still stuck. */
-    CHANGE(c, s, MOVE, 0, G1);
-    check_shard_0(c, s);
+    CHANGE(c, s, MOVE, MOVING(c), HOME(c));
+    check_moving(c, s);
     sleep_ms(NOTICE_MS);
     return struck;
 }
@@ -93,42 +94,43 @@ SHARD_TEST(TestShardLeaderLost,
     enum { REPLIES_MAX = 8, STRIKES = 2 * LEADER_FAULTS };
     slow_down_groups(c);
     struct sharded *s = sharded_begin(c, SHARD_COUNT);
-    CHANGE(c, s, JOIN, G1, G2);
-    CHANGE(c, s, MOVE, 0, G1);
+    CHANGE(c, s, JOIN, HOME(c), AWAY(c));
+    CHANGE(c, s, MOVE, MOVING(c), HOME(c));
     put_keys(HERE(c), s, 5);
-    crash_group(c, G3);
+    crash_group(c, THIRD(c));
     /* Reply 0 is the one in which the controller tells of the move. */
     bool more = true;
     for (int i = 0; more && i < (REPLIES_MAX + 1) * STRIKES; i++) {
-        int nth = i / STRIKES, victim = i % 2 == 0 ? G2 : G1;
-        struct strike strike = {victim, nth == 0 ? CTRLER : G1 + G2 - victim,
+        int nth = i / STRIKES, victim = i % 2 == 0 ? AWAY(c) : HOME(c);
+        struct strike strike = {victim,
+                                nth == 0 ? CTRLER : HOME(c) + AWAY(c) - victim,
                                 nth == 0 ? 1 : nth, i % STRIKES / 2};
         more = move_with(c, s, strike) || nth == 0 || i % STRIKES > 0;
     }
-    start_group(c, G3);
+    start_group(c, THIRD(c));
     sharded_end(c, s);
 }
 
 /* ---- A long outage --------------------------------------------------------*/
 
-static void append_0(struct cluster *c, struct background *call)
+static void append_moving(struct cluster *c, struct background *call)
 {
-    append_key(c, call->argument, call->client, 0, 5);
+    append_key(c, call->argument, call->client, MOVING(c), 5);
 }
 
-static void check_1(struct cluster *c, struct background *call)
+static void check_second(struct cluster *c, struct background *call)
 {
-    check_key(c, call->argument, call->client, 1);
+    check_key(c, call->argument, call->client, shard_in_role(c, 1));
 }
 
-static void move_2(struct cluster *c, struct background *call)
+static void move_third(struct cluster *c, struct background *call)
 {
-    reconfigure(c, call->client, MOVE, 2, G3);
+    reconfigure(c, call->client, MOVE, shard_in_role(c, 2), THIRD(c));
 }
 
-/* One outage tries the patience of all: G1 and G2 cannot reach each other
- * during a move, whichever of them calls. G3 and the administrator cannot reach
- * the controller. One clerk is refused, and one reaches nobody. */
+/* One outage tries the patience of all: HOME and AWAY cannot reach each other
+ * during a move, whichever of them calls. THIRD and the administrator cannot
+ * reach the controller. One clerk is refused, and one reaches nobody. */
 SHARD_TEST(TestShardLongOutage,
            "D11: nobody gives up during an outage of five minutes",
            .max_raft_state = 1000, .time_limit_s = 900)
@@ -136,17 +138,17 @@ SHARD_TEST(TestShardLongOutage,
     enum { OUTAGE_MS = 300000, CALLS = 3 };
     require_control(c);
     struct sharded *s = sharded_begin(c, SHARD_COUNT);
-    CHANGE(c, s, JOIN, G1, G2, G3);
-    CHANGE(c, s, MOVE, 0, G1);
-    CHANGE(c, s, MOVE, 2, G1);
+    CHANGE(c, s, JOIN, HOME(c), AWAY(c), THIRD(c));
+    CHANGE(c, s, MOVE, MOVING(c), HOME(c));
+    CHANGE(c, s, MOVE, shard_in_role(c, 2), HOME(c));
     put_keys(HERE(c), s, 5);
     struct background calls[CALLS] = {
-        {"shardkv_append", append_0, s->clerk, .argument = s},
-        {"shardkv_get", check_1, client_new(c, NULL), .argument = s},
-        {"ctrler_move", move_2, .client = s->admin},
+        {"shardkv_append", append_moving, s->clerk, .argument = s},
+        {"shardkv_get", check_second, client_new(c, NULL), .argument = s},
+        {"ctrler_move", move_third, .client = s->admin},
     };
-    set_between(c, G1, G2, FLOW_DROP);
-    CHANGE(c, s, MOVE, 0, G2);
+    set_between(c, HOME(c), AWAY(c), FLOW_DROP);
+    CHANGE(c, s, MOVE, MOVING(c), AWAY(c));
     sleep_ms(2 * NOTICE_MS);
     crash_group(c, CTRLER);
     cut_off(c, calls[1].client);
@@ -155,7 +157,7 @@ SHARD_TEST(TestShardLongOutage,
     }
     sleep_ms(OUTAGE_MS);
     start_group(c, CTRLER);
-    set_between(c, G1, G2, FLOW_PASS);
+    set_between(c, HOME(c), AWAY(c), FLOW_PASS);
     finish(c, &calls[2]);
     expect_answers(HERE(c), s);
     finish(c, &calls[0]);
@@ -174,7 +176,7 @@ struct holder {
 static void move_all(struct cluster *c, void *argument)
 {
     struct holder *holder = argument;
-    int from = holder->gid, to = G1 + G2 - from;
+    int from = holder->gid, to = HOME(c) + AWAY(c) - from;
     crash_group(c, from);
     start_group(c, from);
     CHANGE(c, holder->s, JOIN, to);
@@ -189,8 +191,8 @@ SHARD_TEST(TestShardValues,
            "S11: keys and values are any bytes, also when shards move",
            .max_raft_state = 4000)
 {
-    struct holder holder = {sharded_begin(c, SHARD_COUNT), G1};
-    CHANGE(c, holder.s, JOIN, G1);
+    struct holder holder = {sharded_begin(c, SHARD_COUNT), HOME(c)};
+    CHANGE(c, holder.s, JOIN, HOME(c));
     values_test(c, move_all, &holder,
                 "its shard had moved and both groups had restarted");
     sharded_end(c, holder.s);

@@ -1,4 +1,4 @@
-/* traveller.c - a shard that goes from group 1 to group 2 and back.
+/* traveller.c - a shard that goes from one group to another and back.
  * Layer: tester/labs. See traveller.h. */
 #include "tester/labs/traveller.h"
 
@@ -12,6 +12,7 @@
 #include "tester/labs/depose.h"
 #include "tester/labs/kv_memory.h"
 #include "tester/labs/kv_versioned.h"
+#include "tester/labs/old_copies.h"
 
 /* Each clerk has a key of its own, so that no write hides the loss of another.
  */
@@ -20,15 +21,6 @@ enum { NEAR_KEY, FAR_KEY, MARK_KEY };
 static int shard_of(const struct cluster *c, const char *key)
 {
     return role_info(c->lab->test->service)->shard_of(bytes_of_text(key));
-}
-
-/* Write the next key of this shard, in the order "a0", "b1", ... */
-static void find_key(struct cluster *c, int shard, int *tried, char *key)
-{
-    do {
-        snprintf(key, KEY_BYTES, "%c%d", 'a' + *tried % 26, *tried);
-        ++*tried;
-    } while (shard_of(c, key) != shard);
 }
 
 static void write_key(struct cluster *c, struct client *client, const char *key)
@@ -51,12 +43,12 @@ void traveller_begin(struct cluster *c, struct traveller *t, const char *key,
                      const int *owners)
 {
     int shard = shard_of(c, key), tried = 0;
-    LAB_ASSERT(owners[shard] == HOME);
+    LAB_ASSERT(owners[shard] == HOME(c));
     *t = (struct traveller){.mark = random_text(c, MARK_BYTES)};
     for (int i = NEAR_KEY; i <= MARK_KEY; i++) {
         find_key(c, shard, &tried, t->keys[i]);
     }
-    for (int group = HOME; group <= AWAY; group++) {
+    for (int group = 1; group <= GROUPS; group++) {
         int other = 0;
         while (other == shard || owners[other] != group) {
             other++;
@@ -90,11 +82,11 @@ void traveller_end(struct cluster *c, struct traveller *t)
 
 void restart_groups(struct cluster *c)
 {
-    for (int group = HOME; group <= AWAY; group++) {
+    for (int group = 1; group <= GROUPS; group++) {
         cluster_crash_group(c, group);
         cluster_start_group(c, group);
     }
-    for (int group = HOME; group <= AWAY; group++) {
+    for (int group = 1; group <= GROUPS; group++) {
         await_one_of(c, group, group_members(c, group));
     }
 }
@@ -134,34 +126,15 @@ void recall_clerk(struct cluster *c, struct traveller *t)
     cluster_check_linearizable(c);
 }
 
-/* Puts force snapshots (docs/raft-contract.md, S4). The first ones are small,
- * because they usually suffice and every later snapshot has to carry them. */
-void check_gone(struct cluster *c, struct traveller *t, int group,
-                const char *rule)
+void check_gone(struct cluster *c, struct traveller *t, int group)
 {
-    enum { TRIES = 20, PAUSE_MS = 500, SMALL_TRIES = 4, LARGE_BYTES = 8000 };
     struct bytes mark = bytes_of_text(t->mark);
-    int tries = 0, keeper;
-    while ((keeper = snapshot_with(c, group, mark)) >= 0) {
-        if (tries++ == TRIES) {
-            cluster_fail(c, rule,
-                         "a shard has left group %d, but %d s later the "
-                         "snapshot of server %d still contains one of its "
-                         "values\nkey \"%s\" was written once and never read, "
-                         "and group %d serves its shard",
-                         group, TRIES * PAUSE_MS / 1000, keeper,
-                         t->keys[MARK_KEY], HOME + AWAY - group);
-        }
-        char *filler = random_text(c, tries > SMALL_TRIES ? LARGE_BYTES : 1);
-        client_put(c, t->writer, t->fixed[group], filler);
-        free(filler);
-        sleep_ms(PAUSE_MS);
-    }
-    if (tries > SMALL_TRIES) {
-        client_put(c, t->writer, t->fixed[group], "small");
-    }
-    t->mark_seen |=
-        tries > 0 || snapshot_with(c, HOME + AWAY - group, mark) >= 0;
+    int owner = HOME(c) + AWAY(c) - group;
+    t->mark_seen |= snapshot_with(c, group, mark) >= 0 ||
+                    snapshot_with(c, owner, mark) >= 0;
+    await_deletion(c, t->writer,
+                   (struct old_copy){t->keys[MARK_KEY], t->mark, group, owner,
+                                     t->fixed[group], .seconds = 10});
 }
 
 void note_untested(struct cluster *c, const char *what)

@@ -1,4 +1,4 @@
-/* traveller.h - a shard that goes from group 1 to group 2 and back, and the
+/* traveller.h - a shard that goes from one group to another and back, and the
  * clerks that use it meanwhile.
  * Layer: tester/labs. For the tests of part "phases", in both sharded labs.
  * Pass HERE(c) to each function. */
@@ -7,18 +7,20 @@
 
 #include "tester/labs/background.h"
 #include "tester/labs/boundary.h"
+#include "tester/labs/shard_roles.h"
 
-enum { HOME = 1, AWAY = 2, MARK_BYTES = 32 };
+enum { GROUPS = 2 /* numbered from 1 */ };
 
 /* For the shard's way there and back. The protocol decides how many such rounds
  * a test has, so each gets the usual limit of a whole test. */
 enum { ROUND_LIMIT_S = 300 };
 
 struct traveller {
-    char keys[3][KEY_BYTES];         /* of the shard */
-    char fixed[AWAY + 1][KEY_BYTES]; /* by group: of a shard that stays there */
-    char *mark;     /* a value that nobody reads until the end */
-    bool mark_seen; /* in a snapshot */
+    char keys[3][KEY_BYTES]; /* of the shard */
+    char fixed[GROUPS + 1]
+              [KEY_BYTES]; /* by group: of a shard that stays there */
+    char *mark;            /* a value that nobody reads until the end */
+    bool mark_seen;        /* in a snapshot */
     struct client *writer;
     struct background near, far; /* far is cut off while the shard is away */
 };
@@ -48,8 +50,7 @@ void use_shard(struct cluster *c, struct traveller *t, struct boundary *all,
 void recall_clerk(struct cluster *c, struct traveller *t);
 
 /* Within 10 s, no snapshot of this group may contain the mark any more. */
-void check_gone(struct cluster *c, struct traveller *t, int group,
-                const char *rule);
+void check_gone(struct cluster *c, struct traveller *t, int group);
 
 /* Warn that the test could not arrange or observe something. */
 void note_untested(struct cluster *c, const char *what);

@@ -1,0 +1,42 @@
+/* old_copies.c - looks for a shard in the snapshots of its former owners.
+ * Layer: tester/labs. See old_copies.h. */
+#include "tester/labs/old_copies.h"
+
+#include <stdlib.h>
+
+#include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/saved_sizes.h"
+#include "tester/labs/kv_memory.h"
+
+/* Puts force snapshots (docs/raft-contract.md, S4). The first ones are small,
+ * because they usually suffice and every later snapshot has to carry them. */
+void await_deletion(struct cluster *c, struct client *client,
+                    struct old_copy copy)
+{
+    enum { PAUSE_MS = 500, SMALL_TRIES = 4, LARGE_BYTES = 8000 };
+    const char *rule = c->lab->test->service == ROLE_SHARDKV1
+                           ? "a change is carried out"
+                           : "lost shards are deleted";
+    struct bytes mark = bytes_of_text(copy.mark);
+
+    int tries = 0, keeper;
+    while ((keeper = snapshot_with(c, copy.group, mark)) >= 0) {
+        if (tries++ == copy.seconds * 1000 / PAUSE_MS) {
+            cluster_fail(c, rule,
+                         "a shard has left group %d, but %d s later the "
+                         "snapshot of server %d still contains one of its "
+                         "values\nkey \"%s\" was written once and never read, "
+                         "and group %d serves its shard",
+                         copy.group, copy.seconds, keeper, copy.key,
+                         copy.owner);
+        }
+        char *filler = random_text(c, tries > SMALL_TRIES ? LARGE_BYTES : 1);
+        client_put(c, client, copy.filler_key, filler);
+        free(filler);
+        sleep_ms(PAUSE_MS);
+    }
+
+    if (tries > SMALL_TRIES) {
+        client_put(c, client, copy.filler_key, "small");
+    }
+}

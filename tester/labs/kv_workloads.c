@@ -350,7 +350,7 @@ static void rsm_test(struct cluster *c)
     {role, .count = 1, .servers = 1, .first_gid = SHARDKV1_FIRST_GID},         \
         {role, .count = 1, .servers = 4, .first_gid = 0x7fff0001},             \
     {                                                                          \
-        role, .count = 1, .servers = 7, .first_gid = 0x10001                   \
+        role, .count = 1, .servers = 5, .first_gid = 0x10001                   \
     }
 static const struct lab_groups shardkv_groups[] = {
     {ROLE_CTRLER, .count = 1, .servers = 2}, GROUPS_OF(ROLE_SHARDKV), {0}};
@@ -394,10 +394,29 @@ WORKLOAD_TEST(TestWorkloadFourCtrler, ctrler_test, "the same with four servers",
               .service = ROLE_CTRLER, .servers = 4)
 
 WORKLOAD_TEST(TestWorkloadShard, shardkv_test,
-              "any keys, clerk ids and gids, and groups of 1, 4 and 7 servers",
-              .service = ROLE_SHARDKV, .servers = 14, .groups = shardkv_groups,
+              "any keys, clerk ids and gids, and groups of 1, 4 and 5 servers",
+              .service = ROLE_SHARDKV, .servers = 12, .groups = shardkv_groups,
               SNAPSHOTS)
 WORKLOAD_TEST(TestWorkloadShardKV1, shardkv1_test,
-              "any keys, versions and gids, and groups of 1, 4 and 7 servers",
-              .service = ROLE_SHARDKV1, .servers = 13,
+              "any keys, versions and gids, and groups of 1, 4 and 5 servers",
+              .service = ROLE_SHARDKV1, .servers = 11,
               .groups = shardkv1_groups, SNAPSHOTS)
+
+#define WITH_SEVEN(first, role)                                                \
+    (const struct lab_groups[])                                                \
+    {                                                                          \
+        {first, .count = 1, .servers = 1},                                     \
+            {role, .count = 2, .servers = 1, .first_gid = SHARDKV1_FIRST_GID}, \
+            {role, .count = 1, .servers = 7, .first_gid = 0x10001},            \
+        {                                                                      \
+            0                                                                  \
+        }                                                                      \
+    }
+
+WORKLOAD_TEST(TestWorkloadSevenShard, shardkv_test, "a group of seven servers",
+              .service = ROLE_SHARDKV, .servers = 10,
+              .groups = WITH_SEVEN(ROLE_CTRLER, ROLE_SHARDKV), SNAPSHOTS)
+WORKLOAD_TEST(TestWorkloadSevenShardKV1, shardkv1_test,
+              "a group of seven servers", .service = ROLE_SHARDKV1,
+              .servers = 10, .groups = WITH_SEVEN(ROLE_KVSRV1, ROLE_SHARDKV1),
+              SNAPSHOTS)

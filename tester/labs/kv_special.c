@@ -15,11 +15,17 @@
 
 /* The limit is three operations per heartbeat interval of 100 ms: a leader that
  * waits for the next heartbeat to send an entry is too slow. */
+enum { MICROSECONDS_EACH = 33330 };
+
+bool is_fast_enough(int count, sim_ns took)
+{
+    return took <= (sim_ns)count * MICROSECONDS_EACH * SIM_US;
+}
+
 void require_speed(struct cluster *c, int count, const char *calls, sim_ns took)
 {
-    enum { MICROSECONDS_EACH = 33330 };
     REQUIRE(
-        c, took <= (sim_ns)count * MICROSECONDS_EACH * SIM_US,
+        c, is_fast_enough(count, took),
         "three operations in a heartbeat interval",
         "%d %s took %.3f s of virtual time, %.3f ms each; the limit is %.2f ms",
         count, calls, (double)took / 1e9, (double)took / 1e6 / count,

@@ -6,6 +6,7 @@
 #include "tester/cluster/harness/test_thread.h"
 
 /* So many calls ("puts") took at most 33 ms each. */
+bool is_fast_enough(int count, sim_ns took);
 void require_speed(struct cluster *c, int count, const char *calls,
                    sim_ns took);
 

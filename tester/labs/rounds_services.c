@@ -4,9 +4,12 @@
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/locks.h"
+#include "tester/cluster/harness/clients/versions.h"
+#include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/rsm_calls.h"
 #include "tester/cluster/harness/servers.h"
 #include "tester/labs/background.h"
+#include "tester/labs/kv_special.h"
 #include "tester/labs/map_changes.h"
 #include "tester/labs/rounds.h"
 #include "tester/labs/watched_load.h"
@@ -17,6 +20,32 @@ enum { ROUNDS = 2, CLIENTS = 4, KEYS = 3, CALL_MS = 15 };
 
 /* ---- Key/value services --------------------------------------------------*/
 
+/* S2, for a clerk that has been away. It may take as many puts to recover as
+ * the test of speed makes in all. Stalls would distort the measurement. */
+static void demand_speed(struct cluster *c, struct client *client)
+{
+    enum { BATCHES = 100, PUTS = 10 };
+    enum sim_policy policy = c->lab->run->settings.policy;
+    if (policy == SIM_STALL || policy == SIM_STALL_LONG) {
+        return;
+    }
+
+    uint64_t version = 0;
+    sim_ns took = SIM_FOREVER;
+    for (int i = 0; i < BATCHES && !is_fast_enough(PUTS, took); i++) {
+        sim_ns begun = sim_now();
+        for (int k = 0; k < PUTS; k++) {
+            if (c->lab->test->service == ROLE_KVRAFT1) {
+                put_versioned(c, client, "speed", "v", version++);
+            } else {
+                kv_put(c, client, "speed", "v");
+            }
+        }
+        took = sim_now() - begun;
+    }
+    require_speed(c, PUTS, "puts after the faults", took);
+}
+
 static void play_load(struct cluster *c, enum round_kinds kinds)
 {
     struct kv_workload *load = load_begin(c, CLIENTS, KEYS);
@@ -25,6 +54,9 @@ static void play_load(struct cluster *c, enum round_kinds kinds)
     play_rounds(
         c, kinds,
         (struct episode_plan){load_settle, .load = load, .rounds = ROUNDS});
+    if (kinds == LONG_ROUNDS && role_has_raft(c->lab->test->service)) {
+        demand_speed(c, workload_client(load, 1));
+    }
     load_end(c);
 }
 

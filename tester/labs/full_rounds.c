@@ -242,6 +242,7 @@ static void demand_progress(struct cluster *c)
 static int await_lasting_leader(struct cluster *c)
 {
     enum { TRIES = 15 };
+    demand_progress(c); /* a scenario's last round need not have settled */
     for (int i = 0; i < TRIES; i++) {
         int leader = agree_among(c, all_servers(c));
         uint64_t term = state_of(c, leader).term;

@@ -57,8 +57,7 @@ static int shard_of_key(const struct cluster *c, int number)
 
 static int busiest_shard(const struct cluster *c)
 {
-    return shard_of_key(c,
-                        chance_rotated(c, 0, workload_key_count(moves.load)));
+    return shard_of_key(c, 0);
 }
 
 /* Most bugs need one shard to move several times. */

@@ -135,7 +135,7 @@ fi
 sed -n '/^```bash$/,/^```$/p' docs/hosting.md | sed -e '/^```/d' -e '/ hunt /,$d' >"$scratch/manual.sh"
 expect 0 "$all_pass\$" env -C "$scratch" MAKEFLAGS= PATH="${lab%/*}:$PATH" sh -e manual.sh
 libraft=(-j 1 --impl "$scratch/libraft/hosted.so")
-shows 0 "$all_pass\$" test TestMembersNewcomerIsHeard TestMembersReplaceAll TestTransferUnderLoad "${libraft[@]}"
+shows 0 "$all_pass\$" test TestMembersNewcomerIsHeard TestMembersReplaceAll TestTransferBasic "${libraft[@]}"
 shows 0 "$all_pass\$" test TestBasicAgree2B --brief "${libraft[@]}"
 has_no 'not checked|RAFT_NAMES'
 
@@ -182,6 +182,7 @@ bug rollback 'null (or corrupt )?pointer at configurationDecode'
 bug late-first-entry 'No log entries found at index 1'
 bug TestContractSteadyCommands 'commands of a stable leader are applied'
 bug TestTransferLagging 'a transfer elects its target'
+bug TestTransferUnderLoad 'a transfer elects its target'
 bug TestPartialHigherTermShorterLog 'no leader was elected'
 bug TestLearnersVoteWhenAsked 'no leader was elected'
 bug TestMembersLeavingLeaderRestarts 'no leader was elected'

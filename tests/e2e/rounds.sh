@@ -39,6 +39,17 @@ shows 0 '^pass ' replay TestDelays --course probes --seed 1 --tape delays.tape
 holds 'its tape has both faults' awk '/set_disk/ { disk = 1 } /hold_at/ { stall = 1 } END { exit !(disk && stall) }' delays.tape
 shows 0 'the same run as on the tape' replay delays.tape --course probes
 
+# A spared server stalls only on request, and within its own limit.
+shows 0 '^3 passed, 0 failed' test TestSparedStalls --course probes --seeds 3 --policy mixed --judge
+shows 0 '^pass ' replay TestSparedStalls --course probes --seed 1 --tape spared.tape
+shows 0 'the same run as on the tape' replay spared.tape --course probes
+
+# Any three consecutive seeds give a role to each of three numbers.
+for first in 1 8 4294967295; do
+    shows 1 '^2 passed, 1 failed' test TestRoles --course probes --seed $first --seeds 3
+    has 'role 2 falls to 0'
+done
+
 # A stall lasts until end_stall, or until the round ends. The test's watch allows 800 ms.
 probe_with() { echo "{\"format\": \"raftlab-scenario/1\", \"lab\": \"sample\", \"like\": \"TestEpisode\", \"steps\": [$1]}" >stall.json; }
 stall='{"do": "stall_at", "server": 0, "nth": 1}' take='{"do": "call", "server": 0, "method": "Take", "args": {}}'

@@ -38,6 +38,7 @@ raft abd|Point|body|crash_at_point(c, 0, CRASH_POINTS, 1)|crash_at_point.. takes
 raft abd|Saved|body|(void)saved_bytes(c, 7)|there is no server 7
 raft abd|Load|body|kv_load_new(c, 1, 1)|none of its servers is of a kind with clerks
 raft abd|Spared|body|play_episode(c, .settle = (void *)fault, .timeout_ms = 9, .spared = SERVER(3))|the set .spared
+raft abd|Role|body|(void)lab_role(c, 0, 0)|lab_role.. needs a role
 raft abd|NoLoad|body|kv_load_start(c, NULL, 1)|the load is NULL
 abd|Kind|body|call_server(c, 0, Other, &(struct nothing){0}, &(struct nothing){0})|call_server.. cannot send other.Other
 abd|Loop|handler|while (!nowhere) {}|4 s of CPU time

@@ -19,6 +19,7 @@
  *   apply order              one index after the other, no gaps, no repeats;
  *                            snapshots only move forward
  *   snapshot content         a snapshot holds the commands up to its index
+ *   an entry keeps its term  also in a snapshot; only where a test asks
  *   commit never goes back   per server, within one life
  *   commit within the log    commit index <= last index
  *   apply after commit       applied index <= commit index

@@ -12,6 +12,7 @@ LAB_RULE(deadline_waits, "ST2", "they do not count against a deadline",
 enum { TIMEOUT_MS = 200, TICK_MS = 10, SPARED = 1, GAPS_MOST = 31 };
 
 static uint64_t longest_save_ms, longest_stall_ms;
+static uint64_t spared_ms, longest_spared_ms; /* allowed, and seen */
 static bool is_settling;
 
 TEST_WATCH(Take)
@@ -23,6 +24,12 @@ TEST_WATCH(Take)
     bool saves = args->unused;
     bool is_victim = server != SPARED && !is_settling;
     uint64_t most_ms = is_victim ? (saves ? 1 : 4) * TIMEOUT_MS : 0;
+    if (server == SPARED && !is_settling) {
+        most_ms = spared_ms;
+        longest_spared_ms = reply->number > longest_spared_ms
+                                ? reply->number
+                                : longest_spared_ms;
+    }
     REQUIRE(c, reply->number <= most_ms + TICK_MS, delays_obey,
             "a %s of server %d took %d ms", saves ? "save" : "stall", server,
             (int)reply->number);
@@ -78,6 +85,29 @@ TEST(TestDelays)
             "the longest save took %d ms", (int)longest_save_ms);
     REQUIRE(c, longest_stall_ms > TIMEOUT_MS / 4, delays_obey,
             "the longest stall took %d ms", (int)longest_stall_ms);
+}
+
+static void begin_with_spared_stalls(struct cluster *c)
+{
+    spared_ms = TIMEOUT_MS / 2;
+    begin(c);
+}
+
+LAB_TEST(TestSparedStalls, "", .servers = 2, .kinds = {"sample"},
+         .setup = begin_with_spared_stalls)
+{
+    lab_stall_spared(c, (int)spared_ms);
+    play(c);
+    REQUIRE(c, longest_spared_ms > spared_ms / 2, delays_obey,
+            "the longest stall of the spared server took %d ms",
+            (int)longest_spared_ms);
+}
+
+/* It fails where role 1 falls to the last of three. */
+TEST(TestRoles)
+{
+    REQUIRE(c, lab_role(c, 1, 3) != 2, delays_obey, "role 2 falls to %d",
+            lab_role(c, 2, 3));
 }
 
 TEST(TestNoDelays)

@@ -174,6 +174,46 @@ START_TEST(damaged_snapshots_are_found)
 }
 END_TEST
 
+/* ---- Terms --------------------------------------------------------------*/
+
+static void apply_in_term(int server, uint64_t index, uint64_t term)
+{
+    apply_up_to(server, index);
+    oracle_saw_delivered_term(
+        oracle, server, &(struct apply_msg){.index = index, .term = term});
+}
+
+/* Each term from 0 to 5, before and after the next entry is known. */
+START_TEST(a_snapshots_term_lies_between_those_of_its_neighbours)
+{
+    struct apply_msg snapshot = {true, 1, (uint64_t)_i / 2, none};
+    apply_in_term(0, 1, 2);
+    if (_i % 2 == 0) {
+        oracle_saw_delivered_term(oracle, 1, &snapshot);
+        apply_in_term(0, 2, 4);
+    } else {
+        apply_in_term(0, 2, 4);
+        oracle_saw_delivered_term(oracle, 1, &snapshot);
+    }
+
+    if (snapshot.term >= 2 && snapshot.term <= 4) {
+        expect_lawful();
+    } else {
+        expect("an entry keeps its term");
+    }
+}
+END_TEST
+
+START_TEST(an_entry_with_two_terms_is_found)
+{
+    apply_in_term(0, 1, 2);
+    apply_in_term(1, 1, 2);
+    expect_lawful();
+    apply_in_term(2, 1, 3);
+    expect("an entry keeps its term");
+}
+END_TEST
+
 SUITE(tester_oracle_apply)
 {
     Suite *suite = suite_create("tester_oracle_apply");
@@ -188,6 +228,7 @@ SUITE(tester_oracle_apply)
     tcase_add_test(applied, a_log_that_does_not_begin_at_1_is_found);
     tcase_add_test(applied, repeats_are_found);
     tcase_add_test(applied, bytes_that_were_never_submitted_are_found);
+    tcase_add_test(applied, an_entry_with_two_terms_is_found);
     suite_add_tcase(suite, applied);
 
     TCase *snapshots = tcase_create("snapshots");
@@ -197,6 +238,9 @@ SUITE(tester_oracle_apply)
     tcase_add_test(snapshots, a_snapshot_that_takes_the_service_back_is_found);
     tcase_add_test(snapshots, a_snapshot_of_another_index_is_found);
     tcase_add_test(snapshots, damaged_snapshots_are_found);
+    tcase_add_loop_test(snapshots,
+                        a_snapshots_term_lies_between_those_of_its_neighbours,
+                        0, 12);
     suite_add_tcase(suite, snapshots);
 
     return suite;

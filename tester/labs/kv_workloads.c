@@ -14,6 +14,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/leader.h"
 #include "tester/cluster/harness/partition.h"
+#include "tester/cluster/harness/rotation.h"
 #include "tester/cluster/harness/rsm_calls.h"
 #include "tester/cluster/harness/saved_sizes.h"
 #include "tester/cluster/harness/servers.h"
@@ -167,7 +168,7 @@ static void check_many_keys(struct cluster *c)
 static void unsharded_test(struct cluster *c)
 {
     run_workload(c, NULL);
-    if (server_count(c) == 1 && chance_rotated(c, 1, 8) == 0) {
+    if (server_count(c) == 1 && number_in_role(c, 1, 8) == 0) {
         check_many_keys(c);
     }
 }
@@ -287,7 +288,7 @@ static void ctrler_test(struct cluster *c)
             reconfigure(c, checker, MOVE, shard, gid);
         }
     }
-    if (server_count(c) == 1 && chance_rotated(c, 1, 4) == 0) {
+    if (server_count(c) == 1 && number_in_role(c, 1, 4) == 0) {
         retry_after_crowd(c, checker, 1 + ADMINS);
     }
     for (int i = 0; i < ADMINS; i++) {

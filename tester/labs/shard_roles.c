@@ -4,15 +4,15 @@
 
 #include <stdio.h>
 
-#include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/rotation.h"
 
 int shard_in_role(const struct cluster *c, int role)
 {
     int count = role_info(c->lab->test->service)->shards;
-    int choices[] = {0, count - 1, 1 + chance_rotated(c, 0, count - 2)};
-    return (choices[chance_rotated(c, 0, 3)] + role) % count;
+    int choices[] = {0, count - 1, 1 + number_in_role(c, 0, count - 2)};
+    return (choices[number_in_role(c, 0, 3)] + role) % count;
 }
 
 char *moving_key(const struct cluster *c)
@@ -27,7 +27,7 @@ char *moving_key(const struct cluster *c)
 
 int group_in_role(const struct cluster *c, int role)
 {
-    return 1 + chance_rotated(c, role, group_count(c) - 1);
+    return 1 + number_in_role(c, role, group_count(c) - 1);
 }
 
 void find_key(const struct cluster *c, int shard, int *tried, char *key)

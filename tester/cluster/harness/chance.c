@@ -54,12 +54,3 @@ unsigned chance_servers(struct cluster *c, unsigned set)
     LAB_ASSERT(c->lab->count < 32);
     return (unsigned)lab_random(c, UINT64_C(1) << c->lab->count) & set;
 }
-
-int chance_rotated(const struct cluster *c, int role, int count)
-{
-    LAB_ASSERT(role >= 0 && count > 0);
-    const struct lab *lab = c->lab;
-    uint64_t seed = lab->test->own_seed ? lab->test->own_seed : lab->run->seed;
-    uint64_t size = (uint64_t)count;
-    return (int)(((uint64_t)role + seed % size + size - 1) % size);
-}

@@ -23,8 +23,4 @@ int chance_member(struct cluster *c, unsigned set);
 int chance_server(struct cluster *c);
 unsigned chance_servers(struct cluster *c, unsigned set);
 
-/* Return (role + seed - 1) % count, which draws nothing. Any `count`
- * consecutive seeds give each role to each number. */
-int chance_rotated(const struct cluster *c, int role, int count);
-
 #endif

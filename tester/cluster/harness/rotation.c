@@ -5,12 +5,17 @@
 #include "base/assert.h"
 #include "tester/cluster/harness/lab.h"
 
+/* (seed - 1) % count, also for seed 0. */
+static int turns_at(uint64_t seed, int count)
+{
+    LAB_ASSERT(count > 0);
+    uint64_t size = (uint64_t)count;
+    return (int)((seed % size + size - 1) % size);
+}
+
 int rotation_at(const struct lab_test *test, uint64_t seed)
 {
-    uint64_t count = (uint64_t)test->servers;
-    LAB_ASSERT(count > 0);
-    return test->rotates ? (int)((seed % count + count - 1) % count)
-                         : test->rotation;
+    return test->rotates ? turns_at(seed, test->servers) : test->rotation;
 }
 
 struct lab_test rotation_fixed(const struct lab_test *test, uint64_t seed)
@@ -51,4 +56,12 @@ unsigned servers_in_roles(unsigned roles)
 {
     const struct lab *lab = lab_running();
     return rotated_servers(lab->test, lab->run->seed, roles);
+}
+
+int number_in_role(const struct cluster *c, int role, int count)
+{
+    LAB_ASSERT(role >= 0);
+    const struct lab *lab = c->lab;
+    uint64_t seed = lab->test->own_seed ? lab->test->own_seed : lab->run->seed;
+    return (int)(((int64_t)role + turns_at(seed, count)) % count);
 }

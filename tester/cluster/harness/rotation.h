@@ -24,4 +24,8 @@ unsigned rotated_servers(const struct lab_test *test, uint64_t seed,
 int server_in_role(int role);
 unsigned servers_in_roles(unsigned roles);
 
+/* The same rule for `count` groups, shards or tasks, which only a body knows.
+ * Like that body's random choices, it follows a scenario's test_seed. */
+int number_in_role(const struct cluster *c, int role, int count);
+
 #endif

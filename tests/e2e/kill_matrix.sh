@@ -62,6 +62,27 @@ shows 2 'cannot read the patch' mutants --patch "$scratch/none.patch"
 shows 2 'must change one of raft/' mutants --patch Makefile
 shows 2 'needs --patch FILE' mutants
 
+cat >"$scratch/slips.c" <<'END'
+enum { NOBODY = -1 };
+RECORD(saved, INT(vote)
+       LIST(entry, log));
+    struct args a = {.term = max(b, c), .id = NOBODY};
+    for (int i = 0; i < n - 1; i++) {
+    UNPACK(saved, state(p), &s);
+END
+awk -v slips=1 -f tools/mutants/operators.awk "$scratch/slips.c" | tr -s ' ' >"$scratch/slips"
+diff - "$scratch/slips" >"$out" <<'END'
+1 zero enum { NOBODY = 0 };
+4 without-term struct args a = { .id = NOBODY};
+4 without-id struct args a = {.term = max(b, c), };
+4 zero struct args a = {.term = max(b, c), .id = 0};
+5 from-one for (int i = 1; i < n - 1; i++) {
+5 ends-early for (int i = 0; i + 1 < n - 1; i++) {
+6 lost-vote ({ enum lab_err unpacked = UNPACK(saved, state(p), &s); (&s)->vote = 0; unpacked; });
+6 lost-log_count ({ enum lab_err unpacked = UNPACK(saved, state(p), &s); (&s)->log_count = 0; unpacked; });
+END
+fact 'each slip is planted' $?
+
 if thorough; then
     sed 's/^Harm: .*/Harm: cost/' tests/mutants/raft/03-*.patch >"$scratch/cost.patch"
     shows 1 'breaks no rule of cost, but fails' mutants --patch "$scratch/cost.patch" --seeds 1

@@ -73,4 +73,4 @@ shows 1 ' 3 failed' run "$scratch/shrunk.json" --seeds 3 --impl "$bug" --no-diag
 
 shows 1 ' 1 failed' test TestRoundsRaft --seed 9001 --seeds 100 --policy mixed --lab-state=warn --fail-fast -j 1 \
     --no-diagnosis --impl build/plain/mutants/raft/06-*.so
-facts_exit
+facts_end

@@ -1,11 +1,13 @@
 /* server.c - one server: a service, and the Raft below it.
  * Layer: hosts/cluster. */
+#include <malloc.h>
+#include <stdio.h>
 #include <unistd.h>
 
 #include "hosts/cluster/sockets.h"
 #include "raftapi/members.h"
 
-enum { MAX_RAFT_STATE = 64 << 10, WATCH_MS = 50 };
+enum { MAX_RAFT_STATE = 64 << 10, WATCH_MS = 50, LARGE_BYTES = 1 << 20 };
 enum { RAFT, KV };
 
 static struct service services[] = {
@@ -85,9 +87,20 @@ static void *watch_role(void *argument)
     return NULL;
 }
 
+/* By default, each of glibc's arenas keeps the snapshots that were freed in it,
+ * and there are up to eight arenas for each processor. */
+static void return_large_blocks(void)
+{
+    if (!mallopt(M_MMAP_THRESHOLD, LARGE_BYTES) ||
+        !mallopt(M_TRIM_THRESHOLD, 2 * LARGE_BYTES)) {
+        fprintf(stderr, "malloc() may keep the memory of freed snapshots\n");
+    }
+}
+
 void server_main(void)
 {
     static struct labrpc_end *peers[SERVERS_MAX];
+    return_large_blocks();
     for (int i = 0; i < cluster.count; i++) {
         peers[i] = end_to(i);
     }

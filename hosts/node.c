@@ -143,7 +143,14 @@ static bool has_work(const struct node *node)
 
 struct node *node_restart(const struct rc_config *config, const char **wrong)
 {
-    struct rc_rawnode *raw = rc_rawnode_new(config, wrong);
+    return node_resume(config, NULL, wrong);
+}
+
+struct node *node_resume(const struct rc_config *config,
+                         const struct rc_conf_state *members,
+                         const char **wrong)
+{
+    struct rc_rawnode *raw = rc_rawnode_resume(config, members, wrong);
     if (!raw) {
         return NULL;
     }

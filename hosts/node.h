@@ -32,6 +32,11 @@ struct node *node_start(const struct rc_config *config,
 /* Start a node from what its storage holds. */
 struct node *node_restart(const struct rc_config *config, const char **wrong);
 
+/* The same, with the members as of config->applied: rc_rawnode_resume(). */
+struct node *node_resume(const struct rc_config *config,
+                         const struct rc_conf_state *members,
+                         const char **wrong);
+
 /* End all calls that wait, and let none do anything any more. Returns when
  * nobody is inside. May be called more than once. */
 void node_stop(struct node *node);

@@ -26,11 +26,11 @@ struct rc_config {
 
     struct rc_storage storage; /* required */
 
-    /* At a restart: the last index that the application has applied. 0: all
-     * committed entries of the storage are handed out again. It must not
-     * exceed the commit index of the saved hard state, or rc_rawnode_new()
-     * fails. With async_storage_writes an entry can be applied before that
-     * index is saved, so save it before you make the state machine durable. */
+    /* At a restart: the last index that the state machine contains; see
+     * raftcore.h, "Starting and restarting". It must not exceed the commit
+     * index of the saved hard state, or the start fails. 0: all committed
+     * entries of the storage are handed out again, and the application must
+     * skip those that its snapshot includes, changes of the members too. */
     uint64_t applied;
 
     /* Writing and applying is done by messages: raftcore.h, second loop. */

@@ -67,7 +67,8 @@ static bool restore_config(struct core *core, const struct rc_conf_state *cs,
 }
 
 /* Read what the storage holds. False: core->failure says what is wrong. */
-static bool load(struct core *core, struct entry_id *last)
+static bool load(struct core *core, const struct rc_conf_state *members,
+                 struct entry_id *last)
 {
     const struct rc_config *config = &core->config;
     struct rc_hard_state hs = {0, 0, 0};
@@ -86,14 +87,17 @@ static bool load(struct core *core, struct entry_id *last)
     }
     *last = raftlog_last_entry_id(&core->log);
     bool good = core->failure.error == RC_OK &&
-                restore_config(core, &cs, last->index) &&
+                restore_config(core, members ? members : &cs, last->index) &&
                 load_hard_state(core, hs, *last);
-    rc_conf_state_release(&cs);
     /* Without it the node hands out all committed entries again that the
      * storage still has: the state machine may be volatile. */
     if (good && config->applied > 0) {
         raftlog_applied_to(&core->log, config->applied, 0);
+        if (!members) {
+            core_check_stored_members(core, &cs);
+        }
     }
+    rc_conf_state_release(&cs);
     return core->failure.error == RC_OK;
 }
 
@@ -113,7 +117,8 @@ static void log_new(const struct core *core, struct entry_id last)
     rc_text_release(&peers);
 }
 
-struct core *core_new(const struct rc_config *config)
+struct core *core_new(const struct rc_config *config,
+                      const struct rc_conf_state *members)
 {
     struct core *core = must_calloc(1, sizeof(*core));
     struct entry_id last = {0, 0};
@@ -121,7 +126,7 @@ struct core *core_new(const struct rc_config *config)
     core->config = *config;
     core->tracker.max_inflight = config->max_inflight_msgs;
     core->tracker.max_inflight_bytes = config->max_inflight_bytes;
-    if (!load(core, &last)) {
+    if (!load(core, members, &last)) {
         return core;
     }
     /* In its old term, with its old vote: it may have voted in it already. */

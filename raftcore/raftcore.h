@@ -34,13 +34,33 @@
  * at a time may call a node. hosts/node.h of this project puts a lock and a
  * waiting interface around one.
  *
+ *
+ * Starting and restarting
+ *
  * To start a cluster for the first time, call rc_rawnode_new() on an empty
  * storage, then rc_rawnode_bootstrap() with the same peers on each node; or
- * give each node a storage with the same snapshot, which names the members. To
- * restart a node, call rc_rawnode_new() on its storage; config.applied is the
- * last index that its state machine has applied. A node that joins starts on an
- * empty storage without peers: once the change that adds it is committed, the
- * leader sends it the log.
+ * give each node a storage with the same snapshot, which names the members. A
+ * node that joins starts on an empty storage without peers: once the change
+ * that adds it is committed, the leader sends it the log.
+ *
+ * The members are part of the applied state: a node learns of a change only
+ * when the application applies it. So there are two ways to restart.
+ *
+ * From the snapshot. Load the storage's snapshot into the state machine, set
+ * config.applied to its index, or to 0 if there is none, and call
+ * rc_rawnode_new(). The committed entries after it are handed out again.
+ *
+ * From a durable state machine. Save three things atomically: the state, the
+ * index of the last applied entry, and the members, as the last snapshot or
+ * rc_rawnode_apply_conf_change() gave them. At a restart, set config.applied to
+ * that index and pass those members to rc_rawnode_resume(). A crash can leave
+ * the storage and the state machine apart, so check two things first. If the
+ * storage's snapshot is newer than the state machine, restart from the
+ * snapshot. If the saved commit index is below config.applied, raise it.
+ *
+ * rc_rawnode_new() refuses to start if the entries between the snapshot and
+ * config.applied change the members. It cannot know which of these changes the
+ * application has rejected, and assumes none.
  *
  *
  * The loop

@@ -18,12 +18,19 @@ static _Thread_local char wrong_storage[sizeof(((struct failure *)0)->text)];
 struct rc_rawnode *rc_rawnode_new(const struct rc_config *config,
                                   const char **wrong)
 {
+    return rc_rawnode_resume(config, NULL, wrong);
+}
+
+struct rc_rawnode *rc_rawnode_resume(const struct rc_config *config,
+                                     const struct rc_conf_state *members,
+                                     const char **wrong)
+{
     struct rc_config checked = *config;
     *wrong = rc_config_check(&checked);
     if (*wrong) {
         return NULL;
     }
-    struct core *core = core_new(&checked);
+    struct core *core = core_new(&checked, members);
     if (core->failure.error != RC_OK) {
         snprintf(wrong_storage, sizeof(wrong_storage), "%s",
                  core->failure.text);

@@ -26,10 +26,18 @@
 struct rc_rawnode;
 
 /* Make a node from what its storage holds: at its first start and at each later
- * one. It is a follower. NULL: the configuration is wrong or the storage is
- * broken; *wrong says how, until this thread calls it again. */
+ * one. It is a follower. NULL: the configuration is wrong, the storage is
+ * broken, or the node would forget members (raftcore.h, "Starting and
+ * restarting"); *wrong says how, until this thread calls it again. */
 struct rc_rawnode *rc_rawnode_new(const struct rc_config *config,
                                   const char **wrong);
+
+/* The same, for a state machine that has survived the restart. members are
+ * those as of config->applied, and replace the storage's; NULL keeps those. */
+struct rc_rawnode *rc_rawnode_resume(const struct rc_config *config,
+                                     const struct rc_conf_state *members,
+                                     const char **wrong);
+
 void rc_rawnode_free(struct rc_rawnode *node); /* or NULL */
 
 struct rc_peer {

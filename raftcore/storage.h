@@ -20,8 +20,9 @@ struct rc_storage {
     void *self;
 
     /* Once, by rc_rawnode_new(): the last hard state that was written, all zero
-     * if none was, and the members as of the last snapshot. The node releases
-     * *cs. */
+     * if none was, and the members as of the last snapshot, or as of
+     * config.applied if that is later and the storage knows them. The node
+     * releases *cs. */
     enum rc_error (*initial_state)(void *self, struct rc_hard_state *hs,
                                    struct rc_conf_state *cs);
 
@@ -44,7 +45,8 @@ struct rc_storage {
     /* The newest snapshot, one reference for the node to drop. It must not be
      * empty, and not older than first_index - 1: the log continues behind it.
      * It may be older than the entry that added the member it is sent to.
-     * RC_SNAP_LATER: not now; the node asks again. */
+     * RC_SNAP_LATER: not now; the node asks again. rc_rawnode_new() may call it
+     * to check the members. */
     enum rc_error (*snapshot)(void *self, struct rc_snapshot **snapshot);
 };
 

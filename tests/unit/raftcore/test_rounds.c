@@ -411,7 +411,7 @@ static struct core *core_of(struct rc_memory_storage *storage, uint64_t id,
                                .max_inflight_msgs = 1,
                                .storage = rc_memory_storage_interface(storage)};
     ck_assert_ptr_null(rc_config_check(&config));
-    return core_new(&config);
+    return core_new(&config, NULL);
 }
 
 /* §5.3: only a voter; §3.3: members go in ascending order, however they

@@ -195,9 +195,12 @@ struct rc_conf_state core_apply_conf_change(struct core *core,
     struct rc_text error = {NULL, 0, 0};
     /* DEVIATION: a snapshot that waits to be written has set the members
      * already, while an apply thread may still be at an entry before it. etcd
-     * makes the change once more, or panics. */
+     * makes the change once more, or panics. The caller still needs the members
+     * as of its entry, because it may save them with its state. */
     if (core->log.unstable.snapshot) {
-        return rc_tracker_conf_state(&core->tracker);
+        (void)rc_reconfigure(&core->before_snapshot, 0, cc, &error);
+        rc_text_release(&error);
+        return rc_tracker_conf_state(&core->before_snapshot);
     }
     struct rc_ids before = member_ids(core);
     if (!rc_reconfigure(&core->tracker, raftlog_last_index(&core->log), cc,

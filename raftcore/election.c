@@ -33,7 +33,10 @@ static bool has_unapplied_conf_changes(const struct core *core, uint64_t up_to)
         return false;
     }
     LAB_ASSERT(up_to <= raftlog_last_index(log));
-    uint64_t lo = log->applied + 1, hi = up_to + 1;
+    /* DEVIATION: the application may compact what it has applied before the
+     * node hears of that, and etcd panics then. */
+    uint64_t first = raftlog_first_index(log), hi = up_to + 1;
+    uint64_t lo = log->applied < first ? first : log->applied + 1;
     enum rc_error error = raftlog_scan(log, lo, hi, log->applying_bytes_max,
                                        has_conf_change, &found);
     if (error != RC_OK) {

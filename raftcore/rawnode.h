@@ -91,7 +91,7 @@ enum rc_error rc_rawnode_propose_conf_change(struct rc_rawnode *node,
 
 /* Put a change into effect: when the application applies its entry. A change
  * without changes and transition leaves a joint configuration. Returns the
- * members from now on, for the caller to release. A change that is not possible
+ * members as of that entry, for the caller to release. An impossible change
  * ends the node, as if the storage were broken: other nodes have applied it.
  * The hard state that has the entry as committed must be durable before: a node
  * that restarted with its former members could elect itself. Entries up to the

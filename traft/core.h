@@ -72,6 +72,7 @@ struct incoming {
     struct tail_bitmap applied;
     struct bytes state;
     size_t room;
+    int64_t grew_at; /* when the last part came */
 };
 
 struct tr_node {

@@ -80,9 +80,11 @@ bool core_send_rest(struct tr_node *node, const struct tr_message *reply)
     struct outgoing *out = &node->outgoing;
     bool is_latest = out->snapshot && reply->from == out->to &&
                      reply->sent_at == out->sent_at;
+    /* The receiver is busy with another sender, and will ask again. */
+    bool is_refused = reply->part_at == out->at;
     if (is_latest && reply->ok) {
         end_outgoing(node);
-    } else if (is_latest &&
+    } else if (is_latest && !is_refused &&
                (uint64_t)reply->part_at <= out->snapshot->state.size) {
         out->at = reply->part_at;
         send_part(node);
@@ -125,6 +127,18 @@ static struct tr_snapshot *complete(struct tr_node *node,
     return whole;
 }
 
+/* Every voter may offer a snapshot, and would discard the others' parts. So a
+ * sender keeps its turn unless the leader wants it. After a loss it goes on
+ * with the next campaign, which is therefore awaited. */
+static bool may_begin(const struct tr_node *node, int64_t sender)
+{
+    const struct incoming *in = &node->incoming;
+    const struct tr_config *config = &node->config;
+    return tb_end(&in->applied) == 0 || sender == in->from ||
+           sender == node->voted_for.id ||
+           (node->now - in->grew_at) / 2 >= config->lease + config->heartbeat;
+}
+
 struct tr_snapshot *core_collect(struct tr_node *node,
                                  const struct tr_message *m, int64_t *has)
 {
@@ -137,7 +151,7 @@ struct tr_snapshot *core_collect(struct tr_node *node,
     }
     bool goes_on =
         in->from == m->from && tb_equal(&in->applied, &part->applied);
-    if (!goes_on && m->part_at == 0) {
+    if (!goes_on && m->part_at == 0 && may_begin(node, m->from)) {
         end_incoming(node);
         in->from = m->from;
         in->applied = tb_copy(&part->applied);
@@ -148,6 +162,7 @@ struct tr_snapshot *core_collect(struct tr_node *node,
     }
     if ((uint64_t)m->part_at == in->state.size) {
         append(in, part->state);
+        in->grew_at = node->now;
         if (m->last) {
             return complete(node, part);
         }

@@ -220,6 +220,38 @@ START_TEST(snapshot_arrives_though_parts_are_lost_and_forgotten)
 }
 END_TEST
 
+/* Node 2 has the longest log, but lacks a slot that 3 and 4 have purged. */
+START_TEST(two_voters_do_not_undo_each_others_parts)
+{
+    struct script *s = script_new(5, _i);
+    for (int i = 3; i <= 4; i++) {
+        s->at[i].config.part = 1;
+        script_restart(s, i);
+    }
+    script_elect(s, 1, "12345");
+    script_propose(s, 1, "x+1");
+    script_settle(s, "134");
+    script_propose(s, 1, "y+1");
+    script_settle(s, "134");
+    script_propose(s, 1, "z+1");
+    script_pass(s, 1, 2);
+    compact(s, 3, 0);
+    compact(s, 4, 0);
+
+    /* While 3 is slow, 4 is refused and does not insist. */
+    script_campaign(s, 2);
+    script_pass(s, 2, 3);
+    script_pass(s, 3, 2);
+    script_settle(s, "24");
+    ck_assert_ptr_null(s->at[2].saved.snapshot);
+
+    script_wait(s, 5000, "234");
+    expect_state(s, 2, 1);
+    expect_applied(s, 3, "0:7");
+    script_free(s);
+}
+END_TEST
+
 SUITE(traft_snapshots)
 {
     Suite *suite = suite_create("traft_snapshots");
@@ -233,6 +265,7 @@ SUITE(traft_snapshots)
     script_add(tcase, large_snapshot_goes_in_parts);
     script_add(tcase, newer_snapshot_does_not_stop_one_on_its_way);
     script_add(tcase, snapshot_arrives_though_parts_are_lost_and_forgotten);
+    script_add(tcase, two_voters_do_not_undo_each_others_parts);
     suite_add_tcase(suite, tcase);
     return suite;
 }

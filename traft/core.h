@@ -4,6 +4,7 @@
  *     node.c      a node's life, status; the clock
  *     effects.c   what is handed out after events
  *     step.c      messages: those refused, and who handles the others
+ *     check.c     what no correct node can have sent or saved
  *     campaign.c  a candidate: asks, collects, wins
  *     vote.c      a voter
  *     forward.c   a leader sends records

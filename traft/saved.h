@@ -39,6 +39,11 @@ struct tr_saved {
 void tr_saved_write(struct tr_saved *saved, const struct tr_change *change);
 void tr_saved_release(struct tr_saved *saved);
 
+/* Can a node have saved this? tr_node_new() requires that, and
+ * tr_wire_decode_saved() checks it. Damage that leaves a possible state, such
+ * as another value in a command, takes a checksum to detect. */
+bool tr_saved_check(const struct tr_saved *saved);
+
 #ifdef __cplusplus
 }
 #endif

@@ -3,6 +3,7 @@
  *
  * What no right node can have sent is refused before it changes anything. The
  * checks cost no more than the message is long. */
+#include "traft/check.h"
 #include "traft/core.h"
 
 struct tr_message core_message(const struct tr_node *node,
@@ -35,63 +36,6 @@ struct tr_message core_reply(const struct tr_node *node,
 
 /* ---- What is refused -----------------------------------------------------*/
 
-static bool command_is_sound(const struct tr_command *command)
-{
-    char reason[TR_REASON_SIZE];
-    return command->kind != TR_CONFIG ||
-           tr_cluster_check(&command->cluster, reason);
-}
-
-static enum tr_error check_record(const struct tr_record *r, int64_t hole)
-{
-    if (r->slot < 0 || r->base < 0 || r->base > r->slot) {
-        return TR_MALFORMED;
-    }
-    if (r->slot >= hole + TR_REACH) {
-        return TR_TOO_FAR;
-    }
-    bool sound = tb_end(&r->overrides) == r->slot + 1 &&
-                 tb_end(&r->depends) <= r->slot &&
-                 command_is_sound(&r->command);
-    return sound ? TR_OK : TR_MALFORMED;
-}
-
-/* Check records that come to a log whose first open slot is `hole`. */
-static enum tr_error check_records(const struct tr_records *records,
-                                   int64_t hole, bool placeholders)
-{
-    int64_t last = -1;
-    for (size_t i = 0; i < records->count; i++) {
-        const struct tr_record *r = records->at[i];
-        bool allowed = placeholders || r->command.kind != TR_PLACEHOLDER;
-        enum tr_error error = check_record(r, hole);
-        if (error || !allowed || r->slot <= last) {
-            return error ? error : TR_MALFORMED;
-        }
-        last = r->slot;
-    }
-    return TR_OK;
-}
-
-static enum tr_error check_snapshot(const struct tr_snapshot *snapshot)
-{
-    const struct tr_record *config = snapshot ? snapshot->config : NULL;
-    if (!snapshot || (config && (config->command.kind != TR_CONFIG ||
-                                 !command_is_sound(&config->command)))) {
-        return TR_MALFORMED;
-    }
-    int64_t hole = tb_first_hole(&snapshot->applied);
-    return tb_end(&snapshot->applied) > hole + TR_REACH
-               ? TR_TOO_FAR
-               : check_records(&snapshot->records, hole, false);
-}
-
-/* Terms grow by one; a damaged one must not use them up. */
-static bool is_sound_ballot(struct tr_ballot ballot)
-{
-    return ballot.term >= 0 && ballot.term < INT64_MAX / 2;
-}
-
 static enum tr_error check(const struct tr_node *node,
                            const struct tr_message *m)
 {
@@ -107,7 +51,7 @@ static enum tr_error check(const struct tr_node *node,
         return TR_MALFORMED;
     }
     if (!is_sound_ballot(m->ballot) || !is_sound_ballot(m->voted_for) ||
-        tr_ballot_compare(m->committer, promised) > 0) {
+        !is_promised(m->committer, promised)) {
         return TR_MALFORMED;
     }
     /* A follower has nothing that its leader has not. */
@@ -118,9 +62,10 @@ static enum tr_error check(const struct tr_node *node,
         return TR_MALFORMED;
     }
     if (m->type == TR_SNAPSHOT) {
-        return check_snapshot(m->snapshot);
+        return check_snapshot(m->snapshot, TR_REACH);
     }
-    return check_records(&m->records, tb_first_hole(&node->log.committed),
+    return check_records(&m->records,
+                         tb_first_hole(&node->log.committed) + TR_REACH,
                          m->type == TR_ELECT_REPLY);
 }
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "traft/traft.h"
 #include "traft/traft.pb-c.h"
 #include "traft/wire.h"
 
@@ -33,10 +34,7 @@ static ProtobufCMessage *unpack(const ProtobufCMessageDescriptor *type,
 {
     size_t budget = MEMORY_AT_LEAST + MEMORY_PER_BYTE * bytes.size;
     ProtobufCAllocator allocator = {take_memory, give_back, &budget};
-    return bytes.size > TR_WIRE_MAX
-               ? NULL
-               : protobuf_c_message_unpack(type, &allocator, bytes.size,
-                                           bytes.data);
+    return protobuf_c_message_unpack(type, &allocator, bytes.size, bytes.data);
 }
 
 /* ---- Values: false if there is no such value; what was taken is released by
@@ -290,7 +288,8 @@ bool tr_wire_decode(enum tr_message_type type, struct bytes bytes,
                                forward_reply},
     };
     *message = (struct tr_message){.type = type};
-    if ((size_t)type >= sizeof types / sizeof types[0]) {
+    if ((size_t)type >= sizeof types / sizeof types[0] ||
+        bytes.size > TR_WIRE_MAX) {
         return false;
     }
     ProtobufCMessage *pb = unpack(types[type].form, bytes);
@@ -318,10 +317,14 @@ static bool take_saved(const Traftpb__Node *pb, struct tr_change *all)
     bool sound = set(status->committed, &all->committed) &&
                  (!pb->snapshot || snapshot(pb->snapshot, &all->snapshot)) &&
                  records(pb->logs, pb->n_logs, &all->records);
+
+    /* Each slot takes memory, so a damaged one must not be far from all others.
+     * An earlier part may have slots that were purged later. */
+    int64_t end = all->log_offset + TB_SPAN + TR_REACH * (int64_t)pb->n_logs;
+    int64_t reach = tb_first_hole(&all->committed) + TB_SPAN / 2;
     for (size_t i = 0; i < all->records.count; i++) {
         int64_t slot = all->records.at[i]->slot;
-        sound = sound && slot >= all->log_offset &&
-                slot < all->log_offset + TB_SPAN;
+        sound = sound && slot >= 0 && slot < end && slot < reach;
     }
     return sound;
 }
@@ -335,6 +338,10 @@ bool tr_wire_decode_saved(struct bytes bytes, struct tr_saved *saved)
     protobuf_c_message_free_unpacked(pb, NULL);
     if (sound) {
         tr_saved_write(saved, &all);
+        sound = tr_saved_check(saved);
+    }
+    if (!sound) {
+        tr_saved_release(saved);
     }
     tr_change_release(&all);
     return sound;

@@ -161,6 +161,12 @@ static Traftpb__Snapshot *snapshot(struct parts *parts,
     pb->applied = set(parts, &from->applied);
     pb->data = binary(from->state);
     pb->logs = records(parts, &from->records, &pb->n_logs);
+
+    /* protobuf-c would write a longer field, but cannot read it. */
+    if (protobuf_c_message_get_packed_size(&pb->base) > INT32_MAX) {
+        LAB_BUG("a snapshot of 2 GiB cannot be encoded; save its state apart, "
+                "as traft/wire.h says");
+    }
     return pb;
 }
 

@@ -120,12 +120,17 @@ START_TEST(a_saved_state_comes_back)
 {
     struct tr_record *config = config_record(7);
     struct tr_records behind = {0};
+    struct tail_bitmap applied = tb_below(66);
     add_records(&behind);
+    tr_record_drop(behind.at[--behind.count]); /* the placeholder */
+    for (size_t i = 0; i < behind.count; i++) {
+        tb_set(&applied, behind.at[i]->slot);
+    }
     struct tr_change change = {
         .voted_for = {9, 2},
         .committer = {8, 1},
-        .committed = tb_below(72),
-        .snapshot = tr_snapshot_new(tb_below(66), config, behind,
+        .committed = tb_copy(&applied),
+        .snapshot = tr_snapshot_new(applied, config, behind,
                                     bytes_copy(bytes_of_text("state"))),
         .log_offset = 64,
     };
@@ -173,7 +178,9 @@ START_TEST(a_state_saved_in_parts_comes_back)
     struct tr_snapshot *snapshot = tr_snapshot_new(
         tb_below(5), NULL, none, bytes_copy(bytes_of_text("state")));
     snapshot->author = (struct tr_ballot){3, 1};
-    struct tr_saved votes = {.voted_for = {4, 1}, .log_offset = 5}, back;
+    struct tr_saved votes = {
+        .voted_for = {4, 1}, .committed = tb_below(5), .log_offset = 5};
+    struct tr_saved back;
     struct bytes all = {NULL, 0};
     add_record(&first, 5, "x=1");
     add_record(&first, 6, "x=2");

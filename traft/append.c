@@ -128,6 +128,9 @@ enum tr_error tr_node_propose(struct tr_node *node, int64_t now,
     if (command->kind != TR_TEXT && command->kind != TR_NUMBER) {
         return TR_MALFORMED;
     }
+    if (command_bytes(command) > TR_BATCH_MAX) {
+        return TR_TOO_LARGE;
+    }
     enum tr_error error = core_may_append(node);
     if (error) {
         return error;

@@ -93,6 +93,28 @@ static void check_votes(struct tr_node *node)
 
 /* ---- Asking --------------------------------------------------------------*/
 
+static void await_votes(struct tr_node *node)
+{
+    int64_t wait = RULE(RETRY) ? node->config.lease : 24 * 3600000 * TR_MS;
+    node->campaign_at =
+        node->now + wait + core_draw(node, node->config.heartbeat);
+}
+
+/* The records that the peer has sent count as accepted, so that it sends the
+ * next ones. They fill holes, and do not make the log look longer. */
+static void ask(struct tr_node *node, const struct peer *peer)
+{
+    struct tr_message m = core_message(node, TR_ELECT, peer->id, node->ballot);
+    m.pre = node->pre;
+    m.committer = node->committer;
+    m.accepted = tb_copy(&node->log.accepted);
+    for (size_t i = 0; i < peer->found.count; i++) {
+        bool fits = tb_set(&m.accepted, peer->found.at[i]->slot);
+        LAB_ASSERT(fits);
+    }
+    tr_messages_add(&node->messages, m);
+}
+
 static void ask_for_votes(struct tr_node *node, bool pre)
 {
     node->pre = pre;
@@ -101,20 +123,13 @@ static void ask_for_votes(struct tr_node *node, bool pre)
         node->voted_for = node->ballot;
         node->dirty = true;
     }
-    int64_t wait = RULE(RETRY) ? node->config.lease : 24 * 3600000 * TR_MS;
-    node->campaign_at =
-        node->now + wait + core_draw(node, node->config.heartbeat);
+    await_votes(node);
     for (size_t i = 0; i < node->peer_count; i++) {
         struct peer *peer = node->peers[i];
         peer->granted = false;
         tr_records_release(&peer->found);
         tb_release(&peer->committed);
-        struct tr_message m =
-            core_message(node, TR_ELECT, peer->id, node->ballot);
-        m.pre = pre;
-        m.committer = node->committer;
-        m.accepted = tb_copy(&node->log.accepted);
-        tr_messages_add(&node->messages, m);
+        ask(node, peer);
     }
     if (RULE(ALONE)) {
         check_votes(node);
@@ -135,11 +150,34 @@ void core_campaign(struct tr_node *node)
     ask_for_votes(node, node->config.pre_vote);
 }
 
+/* The voter's records did not fit into one message. They come by ascending
+ * slot, so a repeated reply brings nothing new. */
+static void take_part_of_vote(struct tr_node *node, struct peer *peer,
+                              const struct tr_records *records)
+{
+    struct tr_records *found = &peer->found;
+    size_t before = found->count;
+    for (size_t i = 0; i < records->count; i++) {
+        if (before == 0 || records->at[i]->slot > found->at[before - 1]->slot) {
+            tr_records_add(found, records->at[i]);
+        }
+    }
+
+    if (found->count > before) {
+        await_votes(node);
+        ask(node, peer);
+    }
+}
+
 void core_take_vote(struct tr_node *node, const struct tr_message *reply)
 {
     struct peer *peer = core_peer(node, reply->from);
     if (node->role != TR_CANDIDATE || !peer || reply->pre != node->pre ||
         !tr_ballot_equal(reply->ballot, node->ballot)) {
+        return;
+    }
+    if (!reply->ok && reply->need == TR_NEED_SYNC && !peer->granted) {
+        take_part_of_vote(node, peer, &reply->records);
         return;
     }
     if (!reply->ok && RULE(GRANTED)) {

@@ -8,6 +8,7 @@
  *     campaign.c  a candidate: asks, collects, wins
  *     vote.c      a voter
  *     forward.c   a leader sends records
+ *     batch.c     how many of them fit into a message
  *     follow.c    a follower takes them
  *     ack.c       a leader counts: commits, lease
  *     append.c    a leader makes records
@@ -63,16 +64,17 @@ struct read {
 struct outgoing {
     int64_t to;
     struct tr_snapshot *snapshot;
-    int64_t at;      /* the first byte of its state that was not received */
+    int64_t at;      /* the position up to which it was received: transfer.c */
     int64_t sent_at; /* of the last message */
 };
 
-/* The first bytes of a state, from this node. */
+/* The first parts of a snapshot, from this node. */
 struct incoming {
     int64_t from;
     struct tail_bitmap applied;
     struct bytes state;
     size_t room;
+    struct tr_records records;
     int64_t grew_at; /* when the last part came */
 };
 
@@ -106,6 +108,10 @@ struct tr_node {
     bool has_majorities; /* tr_cluster_has_majorities() */
     struct peer **peers; /* all other members, by ascending id */
     size_t peer_count;
+
+    /* Follower: what the leader it has promised has sent of a log that it
+     * cannot take over yet, by ascending slot. */
+    struct tr_records offered;
 
     /* Candidate. */
     bool pre;                /* asks only */
@@ -188,6 +194,15 @@ void core_sync(struct tr_node *node, struct peer *peer);
  * refused records for want of earlier ones, all that was sent before it did. */
 void core_resend_lost(struct tr_node *node, struct peer *peer,
                       const struct tr_message *reply);
+
+/* ---- batch.c -------------------------------------------------------------*/
+
+size_t command_bytes(const struct tr_command *command);
+
+/* Add a record to those of a message, which has *bytes so far. False: it does
+ * not fit. An empty message takes any record. */
+bool batch_add(const struct tr_node *node, struct tr_records *batch,
+               size_t *bytes, struct tr_record *r);
 
 /* ---- follow.c ------------------------------------------------------------*/
 
@@ -278,7 +293,7 @@ void core_send_snapshot(struct tr_node *node, int64_t to);
 bool core_send_rest(struct tr_node *node, const struct tr_message *reply);
 
 /* Return the whole snapshot, with a reference for the caller; NULL: parts are
- * missing, and *has bytes are there. */
+ * missing, from position *has on. */
 struct tr_snapshot *core_collect(struct tr_node *node,
                                  const struct tr_message *m, int64_t *has);
 

@@ -117,6 +117,47 @@ static enum tr_need take_records(struct tr_node *node,
     return need;
 }
 
+/* Merge a message's records into those offered before. Earlier ones that are in
+ * the log by now are dropped. */
+static void add_offered(struct tr_node *node, const struct tr_records *fresh)
+{
+    struct tr_records *old = &node->offered, all = {0};
+    size_t i = 0;
+    for (size_t k = 0; k <= fresh->count; k++) {
+        int64_t next = k < fresh->count ? fresh->at[k]->slot : INT64_MAX;
+        for (; i < old->count && old->at[i]->slot <= next; i++) {
+            if (old->at[i]->slot < next &&
+                !tb_has(&node->log.committed, old->at[i]->slot)) {
+                tr_records_add(&all, old->at[i]);
+            }
+        }
+        if (k < fresh->count) {
+            tr_records_add(&all, fresh->at[k]);
+        }
+    }
+    tr_records_release(old);
+    *old = all;
+}
+
+/* The log changes its committer in one step, however many messages bring it. */
+static enum tr_need change_log(struct tr_node *node, const struct tr_message *m)
+{
+    take_final(node, m);
+    add_offered(node, &m->records);
+    struct tr_message whole = *m;
+    whole.records = node->offered;
+    if (RULE(SYNC) && !is_complete(&node->log, &whole)) {
+        return TR_NEED_SYNC;
+    }
+
+    drop_others(&node->log, &whole);
+    node->committer = m->ballot;
+    node->dirty = true;
+    enum tr_need need = take_records(node, &whole);
+    tr_records_release(&node->offered);
+    return need;
+}
+
 /* Return what is missing before this node can take over the leader's log. */
 static enum tr_need take_over(struct tr_node *node, const struct tr_message *m)
 {
@@ -128,16 +169,7 @@ static enum tr_need take_over(struct tr_node *node, const struct tr_message *m)
     if (m->log_offset > tb_first_hole(&log->applied) && RULE(PURGED)) {
         return TR_NEED_SNAPSHOT;
     }
-    if (!same_log) {
-        take_final(node, m);
-        if (RULE(SYNC) && !is_complete(log, m)) {
-            return TR_NEED_SYNC;
-        }
-        drop_others(log, m);
-        node->committer = m->ballot;
-        node->dirty = true;
-    }
-    return take_records(node, m);
+    return same_log ? take_records(node, m) : change_log(node, m);
 }
 
 enum tr_error core_follow(struct tr_node *node, const struct tr_message *m)

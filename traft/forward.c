@@ -42,14 +42,25 @@ void core_sync(struct tr_node *node, struct peer *peer)
     int64_t end = k + TR_REACH < node->sync_end ? k + TR_REACH : node->sync_end;
     bool in_parts = end < node->sync_end || count_final(node, peer) > BATCH;
     struct tr_message m = new_forward(node, peer);
-    for (; k < end; k = tb_next_hole(&peer->committed, k + 1)) {
+    size_t bytes = 0;
+    while (k < end && !(in_parts && m.records.count == BATCH)) {
         struct tr_record *r = log_slot(log, k)->record;
-        if (r && (!in_parts || tb_has(&log->committed, k))) {
-            tr_records_add(&m.records, r);
+        bool is_due = r && (!in_parts || tb_has(&log->committed, k));
+        if (!is_due || batch_add(node, &m.records, &bytes, r)) {
+            k = tb_next_hole(&peer->committed, k + 1);
+            continue;
         }
-        if (in_parts && m.records.count == BATCH) {
+        if (in_parts) {
             break;
         }
+
+        /* The rest follows at once. It calls nothing committed, because the
+         * peer would take such records ahead of a configuration in a lost
+         * message. */
+        tr_messages_add(&node->messages, m);
+        m = new_forward(node, peer);
+        tb_release(&m.committed);
+        bytes = 0;
     }
     peer->sync_sent = m.sent_at;
     tr_messages_add(&node->messages, m);
@@ -84,13 +95,16 @@ static bool send_new(struct tr_node *node, struct peer *peer)
     bool sent = peer->next < limit;
     while (peer->next < limit) {
         struct tr_message m = new_forward(node, peer);
-        while (peer->next < limit && m.records.count < BATCH) {
+        size_t bytes = 0;
+        for (; peer->next < limit && m.records.count < BATCH; peer->next++) {
             /* Without a record of its own the slot is covered by a later one,
              * which the peer lacks too. */
-            int64_t k = peer->next++;
+            int64_t k = peer->next;
             const struct slot *at = log_slot(&node->log, k);
             if (at && at->record && !tb_has(&peer->accepted, k)) {
-                tr_records_add(&m.records, at->record);
+                if (!batch_add(node, &m.records, &bytes, at->record)) {
+                    break;
+                }
                 peer->sent[k % PEER_WINDOW] = m.sent_at;
             }
         }
@@ -105,12 +119,14 @@ static void resend(struct tr_node *node, struct peer *peer, int64_t end,
                    int64_t time)
 {
     struct tr_records due = {0};
+    size_t bytes = 0;
     int64_t k = tb_next_hole(&peer->accepted, node->log.offset);
     for (; k < end && due.count < BATCH;
          k = tb_next_hole(&peer->accepted, k + 1)) {
         const struct slot *at = log_slot(&node->log, k);
-        if (at->record && peer->sent[k % PEER_WINDOW] < time) {
-            tr_records_add(&due, at->record);
+        if (at->record && peer->sent[k % PEER_WINDOW] < time &&
+            !batch_add(node, &due, &bytes, at->record)) {
+            break;
         }
     }
     if (due.count == 0) {

@@ -4,6 +4,9 @@
 
 #include "traft/core.h"
 
+/* A configuration travels with a full batch in the last part of a snapshot. */
+enum { CONFIG_BYTES_MAX = 512 << 10 };
+
 /* ---- What is known of others ---------------------------------------------*/
 
 static void free_peer(struct peer *peer)
@@ -174,6 +177,9 @@ enum tr_error tr_node_reconfigure(struct tr_node *node, int64_t now,
         return TR_BAD_CONFIG;
     }
     struct tr_command command = {.kind = TR_CONFIG, .cluster = *cluster};
+    if (command_bytes(&command) > CONFIG_BYTES_MAX) {
+        return TR_TOO_LARGE;
+    }
     int64_t slot = core_append(node, &command, 0, 0);
     core_use_config(node);
     core_ask(node, slot, token);

@@ -44,7 +44,7 @@ enum tr_message_type {
 /* What a follower, or a candidate, lacks first. */
 enum tr_need {
     TR_NEED_NOTHING,
-    TR_NEED_SYNC,     /* all slots below sync_end */
+    TR_NEED_SYNC,     /* all slots below sync_end; the rest of a vote */
     TR_NEED_SNAPSHOT, /* slots that the sender has purged */
     TR_NEED_PREFIX    /* all slots up to the newest configuration */
 };
@@ -92,8 +92,8 @@ struct tr_message {
     int64_t config_end; /* 1 + slot of the leader's newest configuration; 0 */
     int64_t sent_at;    /* on the leader's clock */
 
-    /* TR_SNAPSHOT: its state has the bytes from part_at on, in the last message
-     * to the end. The reply: how many there are, unless ok. */
+    /* TR_SNAPSHOT: the part from part_at on, which counts the bytes of the
+     * state and then the records. The reply: how many have come, unless ok. */
     struct tr_snapshot *snapshot;
     int64_t part_at;
     bool last;

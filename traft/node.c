@@ -25,6 +25,8 @@ static struct tr_config with_defaults(const struct tr_config *config)
     c.heartbeat = c.heartbeat ? c.heartbeat : 200 * TR_MS;
     c.resend = c.resend ? c.resend : 200 * TR_MS;
     c.part = c.part ? c.part : 1 << 20;
+    c.batch = c.batch && c.batch < TR_BATCH_MAX ? c.batch : TR_BATCH_MAX;
+    c.part = c.part < c.batch ? c.part : c.batch;
     return c;
 }
 
@@ -81,6 +83,7 @@ void tr_node_free(struct tr_node *node)
     }
     core_forget_peers(node);
     core_forget_transfers(node);
+    tr_records_release(&node->offered);
     log_release(&node->log);
     tr_snapshot_drop(node->snapshot);
     tr_snapshot_drop(node->restore);
@@ -162,6 +165,7 @@ void core_promise(struct tr_node *node, struct tr_ballot ballot)
     if (!tr_ballot_equal(ballot, node->voted_for)) {
         LAB_ASSERT(tr_ballot_compare(ballot, node->voted_for) > 0 ||
                    !RULE(PROMISE));
+        tr_records_release(&node->offered);
         node->voted_for = ballot;
         node->dirty = true;
     }

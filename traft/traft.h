@@ -61,7 +61,8 @@ extern "C" {
     X(TR_TOO_FAR, "slot too far ahead of the log")                             \
     X(TR_CONFLICT, "another record has this slot")                             \
     X(TR_NOT_READY, "the last configuration or leader is not established yet") \
-    X(TR_BAD_CONFIG, "configuration not well formed, or not legal from here")
+    X(TR_BAD_CONFIG, "configuration not well formed, or not legal from here")  \
+    X(TR_TOO_LARGE, "command too large for a message")
 
 enum tr_error {
 #define TR_ERROR_ENUM(name, text) name,
@@ -82,7 +83,10 @@ enum {
     TR_WINDOW = 1024,
     /* A node refuses records this far behind the first slot that it does not
      * know to be committed. */
-    TR_REACH = 8 * TR_WINDOW
+    TR_REACH = 8 * TR_WINDOW,
+    /* Bytes of a command's op, key and text together, and of config.batch. The
+     * rest of a message fits into the remainder of TR_WIRE_MAX. */
+    TR_BATCH_MAX = 63 << 20
 };
 
 struct tr_config {
@@ -105,6 +109,10 @@ struct tr_config {
                       depose a leader when it returns */
     bool ordered;  /* apply in the order of the log, and every record; the same
                       on every node. rules may be NULL */
+
+    /* [TR_BATCH_MAX, also for more] Bytes of records and of a snapshot's state
+     * in one message, at most. A larger record travels alone. */
+    size_t batch;
 };
 
 /* Make a node from what it has saved, which is borrowed for the call; NULL:
@@ -133,12 +141,13 @@ struct tr_request {
 
 /* Append a command. TR_OK: an answer with this token follows once it is applied
  * here, or lost. TR_NOT_LEADER (ask tr_node_status() who is), TR_NO_LEADER,
- * TR_BUSY: nothing happened. */
+ * TR_BUSY, TR_TOO_LARGE: nothing happened. */
 enum tr_error tr_node_propose(struct tr_node *node, int64_t now,
                               const struct tr_request *request, uint64_t token);
 
 /* Append a configuration. As above; TR_NOT_READY: try again later;
- * TR_BAD_CONFIG: *reason says what is wrong. */
+ * TR_BAD_CONFIG: *reason says what is wrong; TR_TOO_LARGE: with its addresses
+ * it takes more than 512 KiB. */
 enum tr_error tr_node_reconfigure(struct tr_node *node, int64_t now,
                                   const struct tr_cluster *cluster,
                                   uint64_t token, char reason[TR_REASON_SIZE]);

@@ -3,7 +3,8 @@
  *
  * The receiver says how much it has, the sender sends what follows: so either
  * may forget. One snapshot goes out at a time, and one comes in. Its set of
- * slots and the sender name the bytes: no node makes two states of one set. */
+ * slots and the sender name the bytes: no node makes two states of one set.
+ * A position counts the bytes of the state, and after them the records. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,43 +12,49 @@
 
 /* ---- Out -----------------------------------------------------------------*/
 
-static void copy_records(const struct tr_records *from, struct tr_records *to)
+static size_t end_of(const struct tr_snapshot *snapshot)
 {
-    for (size_t i = 0; i < from->count; i++) {
-        tr_records_add(to, from->at[i]);
-    }
+    return snapshot->state.size + snapshot->records.count;
 }
 
-/* Return a part of the state; the last one brings all else that there is. */
-static struct tr_snapshot *cut(const struct tr_snapshot *whole,
-                               struct bytes part, bool last)
+/* Return the part from this position on. The last one brings the configuration.
+ */
+static struct tr_snapshot *cut(const struct tr_node *node,
+                               struct tr_snapshot *whole, size_t at)
 {
+    size_t left = at < whole->state.size ? whole->state.size - at : 0;
+    size_t size = left < node->config.part ? left : node->config.part;
+    size_t bytes = size, end = at + size;
     struct tr_records records = {0};
-    if (last) {
-        copy_records(&whole->records, &records);
+    while (size == left && end < end_of(whole) &&
+           batch_add(node, &records, &bytes,
+                     whole->records.at[end - whole->state.size])) {
+        end++;
     }
-    struct tr_snapshot *cut =
+
+    bool last = end == end_of(whole);
+    if (at == 0 && last) {
+        tr_records_release(&records);
+        return tr_snapshot_share(whole);
+    }
+    struct bytes state =
+        bytes_of(size > 0 ? whole->state.data + at : NULL, size);
+    struct tr_snapshot *part =
         tr_snapshot_new(tb_copy(&whole->applied), last ? whole->config : NULL,
-                        records, bytes_copy(part));
-    cut->author = whole->author;
-    return cut;
+                        records, bytes_copy(state));
+    part->author = whole->author;
+    return part;
 }
 
 static void send_part(struct tr_node *node)
 {
     struct outgoing *out = &node->outgoing;
-    struct bytes state = out->snapshot->state;
-    size_t at = (size_t)out->at, left = state.size - at;
-    size_t size = left < node->config.part ? left : node->config.part;
     struct tr_message m =
         core_message(node, TR_SNAPSHOT, out->to, node->voted_for);
     m.sent_at = out->sent_at = core_stamp(node);
     m.part_at = out->at;
-    m.last = size == left;
-    m.snapshot =
-        size == state.size
-            ? tr_snapshot_share(out->snapshot)
-            : cut(out->snapshot, bytes_of(state.data + at, size), m.last);
+    m.snapshot = cut(node, out->snapshot, (size_t)out->at);
+    m.last = (size_t)out->at + end_of(m.snapshot) == end_of(out->snapshot);
     tr_messages_add(&node->messages, m);
 }
 
@@ -85,7 +92,7 @@ bool core_send_rest(struct tr_node *node, const struct tr_message *reply)
     if (is_latest && reply->ok) {
         end_outgoing(node);
     } else if (is_latest && !is_refused &&
-               (uint64_t)reply->part_at <= out->snapshot->state.size) {
+               (uint64_t)reply->part_at <= end_of(out->snapshot)) {
         out->at = reply->part_at;
         send_part(node);
     }
@@ -97,6 +104,7 @@ bool core_send_rest(struct tr_node *node, const struct tr_message *reply)
 static void end_incoming(struct tr_node *node)
 {
     tb_release(&node->incoming.applied);
+    tr_records_release(&node->incoming.records);
     free(node->incoming.state.data);
     node->incoming = (struct incoming){0};
 }
@@ -118,10 +126,8 @@ static struct tr_snapshot *complete(struct tr_node *node,
                                     const struct tr_snapshot *last)
 {
     struct incoming *in = &node->incoming;
-    struct tr_records records = {0};
-    copy_records(&last->records, &records);
     struct tr_snapshot *whole =
-        tr_snapshot_new(in->applied, last->config, records, in->state);
+        tr_snapshot_new(in->applied, last->config, in->records, in->state);
     whole->author = last->author;
     *in = (struct incoming){0};
     return whole;
@@ -160,14 +166,17 @@ struct tr_snapshot *core_collect(struct tr_node *node,
     if (!goes_on) {
         return NULL;
     }
-    if ((uint64_t)m->part_at == in->state.size) {
+    if ((uint64_t)m->part_at == in->state.size + in->records.count) {
         append(in, part->state);
+        for (size_t i = 0; i < part->records.count; i++) {
+            tr_records_add(&in->records, part->records.at[i]);
+        }
         in->grew_at = node->now;
         if (m->last) {
             return complete(node, part);
         }
     }
-    *has = (int64_t)in->state.size;
+    *has = (int64_t)(in->state.size + in->records.count);
     return NULL;
 }
 

@@ -50,6 +50,40 @@ static void attach_records(const struct tr_node *node,
     }
 }
 
+/* Keep those records that fit into a message, with or without placeholders.
+ * Return true if all do. */
+static bool fit(const struct tr_node *node, const struct tr_records *all,
+                bool placeholders, struct tr_records *kept)
+{
+    size_t bytes = 0;
+    tr_records_release(kept);
+    for (size_t i = 0; i < all->count; i++) {
+        bool is_wanted =
+            placeholders || all->at[i]->command.kind != TR_PLACEHOLDER;
+        if (is_wanted && !batch_add(node, kept, &bytes, all->at[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A vote counts only with its last record, so the candidate must ask for the
+ * rest. It needs no placeholders, and no records of an older log. */
+static void limit_records(const struct tr_node *node,
+                          const struct tr_message *request,
+                          struct tr_message *reply)
+{
+    struct tr_records all = reply->records;
+    reply->records = (struct tr_records){0};
+    if (!fit(node, &all, true, &reply->records) &&
+        !fit(node, &all, false, &reply->records) &&
+        tr_ballot_equal(request->committer, node->committer)) {
+        reply->ok = false;
+        reply->need = TR_NEED_SYNC;
+    }
+    tr_records_release(&all);
+}
+
 void core_vote(struct tr_node *node, const struct tr_message *request)
 {
     bool ok = tr_ballot_compare(request->ballot, node->voted_for) >= 0 &&
@@ -69,6 +103,7 @@ void core_vote(struct tr_node *node, const struct tr_message *request)
     reply.need = need;
     if (ok && !request->pre) {
         attach_records(node, request, &reply);
+        limit_records(node, request, &reply);
     }
     tr_messages_add(&node->messages, reply);
 }

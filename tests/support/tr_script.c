@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "traft/wire.h"
+
 void script_add(TCase *tcase, const TTest *test)
 {
     const char *only = getenv("TR_SCRIPT");
@@ -120,6 +122,11 @@ static bool next_message(struct script *s, int from, int to, size_t end,
 static void deliver(struct script *s, const struct tr_message *m)
 {
     struct script_node *at = &s->at[m->to];
+    if (s->checks_sizes) {
+        struct bytes bytes = tr_wire_encode(m);
+        ck_assert_uint_le(bytes.size, TR_WIRE_MAX);
+        bytes_free(&bytes);
+    }
     if (at->node) {
         at->refused = tr_node_step(at->node, s->now, m);
         script_take(s, (int)m->to);

@@ -37,6 +37,7 @@ struct script_node {
 struct script {
     int count;
     int64_t now;
+    bool checks_sizes; /* of delivered messages, against TR_WIRE_MAX */
     struct tr_cluster cluster;
     struct script_node at[SCRIPT_NODES + 1]; /* from 1 */
     struct tr_messages sent;                 /* and not delivered */

@@ -68,7 +68,7 @@ static void add_commit(const struct core *core, struct rc_message *m)
  *
  * and 1 is gone. So 3 tells 4 that the change is committed; 4 applies it,
  * campaigns, and wins. */
-static void learn_commit(struct core *core, const struct rc_message *m)
+void core_learn_commit(struct core *core, const struct rc_message *m)
 {
     struct entry_id at = {rc_extra(m)->reject_hint, m->commit};
     if (core->state == RC_LEADER || !raftlog_maybe_commit(&core->log, at)) {
@@ -248,7 +248,7 @@ RARE void core_on_vote_request(struct core *core, const struct rc_message *m)
             .type = type, .to = m->from, .term = core->term, .reject = true};
         add_commit(core, &refusal);
         core_send(core, &refusal);
-        learn_commit(core, m);
+        core_learn_commit(core, m);
         return;
     }
     core_log_vote(core, m, "cast", "for", "");
@@ -321,5 +321,5 @@ void core_on_vote_response(struct core *core, const struct rc_message *m)
     case RC_VOTE_PENDING:
         break;
     }
-    learn_commit(core, m);
+    core_learn_commit(core, m);
 }

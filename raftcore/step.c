@@ -125,6 +125,10 @@ static RARE void step_lower_term(struct core *core, const struct rc_message *m)
                                              .reject = true});
     } else if (m->type == RC_MSG_STORAGE_APPEND_RESP) {
         step_old_write(core, m);
+    } else if (m->type == RC_MSG_PRE_VOTE_RESP && m->commit > 0) {
+        /* Pre-votes raise no term, so the only node that knows of its own
+         * removal may refuse them in a lower one for ever. */
+        core_learn_commit(core, m);
     } else {
         log_other_term(core, m, "ignored", "lower");
     }

@@ -271,6 +271,19 @@ START_TEST(transfer_needs_no_pre_vote)
 }
 END_TEST
 
+/* The sender may be a removed node, whose term never rises again. */
+START_TEST(refusal_of_a_lower_term_still_tells_what_is_committed)
+{
+    struct network *net =
+        NETWORK(.voters = 2, .logs = {"11", "111"},
+                .states = {{5, 0, 0}, {1, 0, 2}}, .config.pre_vote = true,
+                .config.commit_in_votes = true);
+    network_campaign(net, 1);
+    ck_assert_uint_eq(net->at[1].core->log.committed, 2);
+    network_free(net);
+}
+END_TEST
+
 SUITE(raftcore_prevote)
 {
     Suite *suite = suite_create("raftcore_prevote");
@@ -286,6 +299,7 @@ SUITE(raftcore_prevote)
     tcase_add_test(tc, switching_pre_vote_on_leaves_no_node_without_a_leader);
     tcase_add_test(tc, stuck_pre_candidate_is_freed_by_a_heartbeat);
     tcase_add_test(tc, transfer_needs_no_pre_vote);
+    tcase_add_test(tc, refusal_of_a_lower_term_still_tells_what_is_committed);
     suite_add_tcase(suite, tc);
     return suite;
 }

@@ -14,7 +14,13 @@ enum rc_read_only_option {
 };
 
 /* Zero is the default of every field that does not say otherwise. The node
- * keeps a copy; what it points to is borrowed until the node is freed. */
+ * keeps a copy; what it points to is borrowed until the node is freed.
+ *
+ * Recommended: set check_quorum, pre_vote, step_down_on_removal and
+ * commit_in_votes on all nodes. They are off by default, as in etcd. Without
+ * them a cluster is safe, but may commit nothing although its nodes are
+ * connected, especially after a change of the members. Also set
+ * report_refused_changes, because applying an impossible change ends a node. */
 struct rc_config {
     uint64_t id; /* required; not 0, not one of the two thread ids */
 
@@ -61,9 +67,11 @@ struct rc_config {
      * or restarts, except in a transfer of leadership. */
     enum rc_read_only_option read_only_option;
 
-    bool disable_proposal_forwarding;    /* followers drop proposals instead */
-    bool disable_conf_change_validation; /* the application guarantees that a
-                                          * change is possible when applied */
+    bool disable_proposal_forwarding; /* followers drop proposals instead */
+    /* The application guarantees that a change is possible when applied, and
+     * that the leader gets none while its log has one that it has not applied.
+     */
+    bool disable_conf_change_validation;
     bool step_down_on_removal; /* a leader that is removed or made a learner */
 
     /* Deviations from etcd, on request. None changes what is logged or sent in

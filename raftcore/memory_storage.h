@@ -35,6 +35,8 @@ struct rc_storage_calls {
 const struct rc_storage_calls *
 rc_memory_storage_calls(const struct rc_memory_storage *ms);
 
+/* Do not pass the empty hard state of a Ready, which means "unchanged": it
+ * would erase the term and the vote. */
 void rc_memory_storage_set_hard_state(struct rc_memory_storage *ms,
                                       struct rc_hard_state hs);
 

@@ -100,17 +100,37 @@
  * Duty 3, apply. Replace the state machine by ready.snapshot, if there is one,
  * then apply ready.committed_entries in order. For a change of the members call
  * rc_rawnode_apply_conf_change(); an application may reject a change and not
- * call it, if every node does so. An entry without data does nothing: a new
- * leader appends one.
+ * call it, if every node does so. Before that call, and before saving a
+ * snapshot of its own, it must have synced a commit index that includes the
+ * entry, even without ready.must_sync. An entry without data does nothing: a
+ * new leader appends one.
  *
  * Duty 4, advance. Call rc_rawnode_advance() after duties 1 to 3. Before that
  * there is no other Ready.
  *
- * Two exceptions. A leader may do duty 2 before duty 1 unless ready.hard_state
- * has a new term or vote, so that its disk writes while its followers do
- * (thesis §10.2.1): its own acknowledgement, which counts towards the quorum,
- * is not among the messages but part of duty 4. And duty 3 may run on another
- * thread, as long as duty 4 waits for it.
+ * Events may reach the node between the duties. A leader may do duty 2 before
+ * duty 1 unless ready.hard_state has a new term or vote, so that its disk
+ * writes while its followers do (thesis §10.2.1): its own acknowledgement,
+ * which counts towards the quorum, is not among the messages but part of
+ * duty 4.
+ *
+ *
+ * Advancing early
+ *
+ * So that a long snapshot or a slow command does not block the node, duty 3 may
+ * merely queue its work for another thread, and duty 4 may follow at once. Keep
+ * the work by rc_snapshot_share() and rc_entries_share(). The conditions are:
+ *
+ *  1. Duty 1 is complete, including the write of a snapshot.
+ *  2. Each change of the members in the Ready has been passed to
+ *     rc_rawnode_apply_conf_change(), or rejected. Otherwise the node could
+ *     campaign among its former members. Queue the result with the entry. If
+ *     rejecting depends on the state machine, wait for it in such a Ready.
+ *  3. The queue keeps the order of all snapshots and entries.
+ *  4. Reads, snapshots and restarts go by the index and the members that the
+ *     state machine has reached. The node's status and members are ahead of it.
+ *  5. The application limits the queue, for instance by delaying duty 4:
+ *     max_committed_size_per_ready limits only one Ready.
  *
  *
  * The loop with asynchronous writes
@@ -132,16 +152,23 @@
  *         x = rc_extra(&m)
  *         write m.entries, x->snapshot, and {m.term, x->vote, m.commit}
  *             unless all three are 0; durably if x->responses is not empty
+ *         replace the state machine by x->snapshot, if there is one
  *         deliver each of x->responses
  *
  *     apply thread: for each RC_MSG_STORAGE_APPLY, in order:
- *         apply m.entries
+ *         apply m.entries, except those that a snapshot has overtaken
  *         deliver each of rc_extra(&m)->responses
  *
  * Deliver a response to the node in its field "to": by rc_rawnode_step() if
  * that is this node, else over the network. The threads process their queues in
  * order and lose nothing; only one thread at a time calls the node. The node
  * hands out a committed entry to be applied only when it is durable here.
+ *
+ * A snapshot never goes to the apply thread. The append thread loads it, and
+ * must exclude the apply thread meanwhile, which may still have older entries.
+ * An entry can be handed out before its commit index is written. Where duty 3
+ * needs that index synced, the apply thread raises it in the saved hard state,
+ * and the append thread never lowers it.
  *
  *
  * Messages

@@ -152,7 +152,8 @@ bool rc_rawnode_has_ready(const struct rc_rawnode *node);
  * rc_rawnode_advance(). */
 enum rc_error rc_rawnode_ready(struct rc_rawnode *node, struct rc_ready *ready);
 
-/* All of the last Ready is done. Not with asynchronous writes. */
+/* The last Ready is done, or only applying remains (raftcore.h, "Advancing
+ * early"). Not with asynchronous writes. */
 enum rc_error rc_rawnode_advance(struct rc_rawnode *node);
 
 /* ---- Status --------------------------------------------------------------*/

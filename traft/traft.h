@@ -10,7 +10,7 @@
  *     ballot.h   names of leaderships       record.h   records of the log
  *     cluster.h  members and quorums        rules.h    which of them interfere
  *     bitmap.h   sets of slots              message.h  messages between nodes
- *     saved.h    what survives a crash
+ *     saved.h    what survives a crash      wire.h     both as bytes
  *
  * A node is a state machine: it starts no thread, reads no clock, sends and
  * writes nothing. Each call is an event, which happens at the time now; then
@@ -31,7 +31,12 @@
  * Several events may come before one tr_node_take(): then one write serves them
  * all. A crash may come between any two duties.
  *
- * Times are nanoseconds of a clock that never goes back while the node runs.
+ * To restart, pass what was saved to tr_node_new(), and begin with an empty
+ * state machine: the first effects rebuild it. A command that was applied
+ * before the crash, or before a todo.restore, may therefore be handed out
+ * again.
+ *
+ * Times are nanoseconds, not negative, and never go back while the node runs.
  * The clocks of two nodes need not agree, only run at the same speed, as far as
  * config.drift_permille says: reads by lease rely on it, nothing else does.
  *
@@ -97,13 +102,16 @@ struct tr_config {
     const struct tr_rules *rules;     /* borrowed until the node is freed */
     uint64_t seed;                    /* of this node's election timeouts */
 
-    /* 0 stands for the value in brackets. Durations: */
+    /* 0 stands for the value in brackets. Reads by lease need the same lease on
+     * every node. For progress, keep heartbeat and a round trip each below a
+     * third of the lease, and resend at most the lease. */
     int64_t lease;     /* [1 s] how long a leader is believed to be there */
     int64_t heartbeat; /* [200 ms] between heartbeats */
     int64_t resend; /* [200 ms] until a record without an answer goes again */
     size_t
         part; /* [1 MiB] bytes of a snapshot's state in one message, at most */
-    int drift_permille; /* of two clocks, at most; for reads by lease */
+    int drift_permille; /* 0 to 1000: of two clocks, at most; for reads by lease
+                         */
 
     bool pre_vote; /* ask before campaigning: a node that was cut off does not
                       depose a leader when it returns */
@@ -115,9 +123,10 @@ struct tr_config {
     size_t batch;
 };
 
-/* Make a node from what it has saved, which is borrowed for the call; NULL:
- * it never ran. The first effects restore its snapshot and apply what it knows
- * to be committed. Free it by tr_node_free(). */
+/* Make a node from what it has saved, which is borrowed for the call and must
+ * pass tr_saved_check(); NULL: it never ran. The first effects restore its
+ * snapshot and apply what it knows to be committed. Free it by tr_node_free().
+ */
 struct tr_node *tr_node_new(const struct tr_config *config,
                             const struct tr_saved *saved, int64_t now);
 void tr_node_free(struct tr_node *node); /* or NULL */

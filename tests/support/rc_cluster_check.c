@@ -1,5 +1,6 @@
 /* rc_cluster_check.c - randomized clusters: the properties that must hold.
  * Layer: tests. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,8 +11,10 @@
 
 void cluster_broken(struct cluster *cluster, const char *what)
 {
+    static char text[256]; /* what may belong to a node */
     if (!cluster->result.broken) {
-        cluster->result.broken = what;
+        snprintf(text, sizeof(text), "%s", what);
+        cluster->result.broken = text;
     }
 }
 
@@ -78,6 +81,28 @@ static void compare_chain(struct cluster *cluster, uint64_t index,
     }
 }
 
+static void compare_members(struct cluster *cluster,
+                            const struct member *member)
+{
+    const struct rc_conf_state *cs = &member->conf_state;
+    const struct rc_ids *roles[] = {&cs->voters, &cs->voters_outgoing,
+                                    &cs->learners, &cs->learners_next};
+    uint64_t bits = cs->auto_leave;
+    for (size_t role = 0; role < 4; role++) {
+        for (size_t i = 0; i < roles[role]->count; i++) {
+            bits |= UINT64_C(1) << (role * MEMBERS_MAX + roles[role]->at[i]);
+        }
+    }
+
+    /* A node that was bootstrapped knows all founders from the start. */
+    struct fact *fact = fact_of(cluster, member->applied);
+    if (fact->members != 0 && fact->members != bits &&
+        member->applied >= cluster->founders) {
+        cluster_broken(cluster, "the members at an index differ");
+    }
+    fact->members = bits;
+}
+
 void cluster_applied(struct cluster *cluster, struct member *member,
                      const struct rc_entry *entry)
 {
@@ -87,6 +112,7 @@ void cluster_applied(struct cluster *cluster, struct member *member,
     member->applied = entry->index;
     member->chain = chain(member->chain, entry);
     compare_chain(cluster, entry->index, member->chain);
+    compare_members(cluster, member);
 }
 
 struct rc_payload *cluster_snapshot_data(const struct member *member)
@@ -258,7 +284,10 @@ void cluster_check(struct cluster *cluster, struct member *member)
     struct rc_basic_status is = rc_rawnode_basic_status(member->node);
     struct rc_hard_state hs = is.hard_state;
     bool leads = is.soft_state.state == RC_LEADER;
-    if (hs.term < member->term && !member->handed_out) {
+    if (rc_rawnode_failure(member->node) != RC_OK) {
+        cluster_broken(cluster, member->node->core->failure.text);
+    }
+    if (hs.term < member->term) {
         /* A crash forgets a term that was not written; no message had it. */
         member->was_leader = false;
     }

@@ -24,7 +24,8 @@ static bool is_quorum(const struct rc_conf_state *cs, uint64_t up)
 
 /* Follow the changes in a node's log from its configuration to the last. True:
  * those up are a quorum of each. */
-static bool can_decide(const struct member *member, uint64_t up)
+static bool can_decide(const struct cluster *cluster,
+                       const struct member *member, uint64_t up)
 {
     const struct core *core = member->node->core;
     struct rc_conf_state cs = rc_rawnode_conf_state(member->node);
@@ -41,7 +42,9 @@ static bool can_decide(const struct member *member, uint64_t up)
             continue;
         }
         good = rc_conf_change_decode(&rest.at[i], &cc) == RC_OK;
-        (void)rc_reconfigure(&tracker, 1, &cc, &error);
+        if (!cluster_rejects(cluster, &rest.at[i], &cc)) {
+            (void)rc_reconfigure(&tracker, 1, &cc, &error);
+        }
         rc_conf_change_release(&cc);
         rc_conf_state_release(&cs);
         cs = rc_tracker_conf_state(&tracker);
@@ -122,7 +125,8 @@ void cluster_elect(struct cluster *cluster)
     }
     for (uint64_t i = 0; i < cluster->count; i++) {
         const struct member *member = &cluster->members[i];
-        quorum = quorum && (!is_up(up, member) || can_decide(member, up));
+        quorum =
+            quorum && (!is_up(up, member) || can_decide(cluster, member, up));
         any = any || (is_up(up, member) && member->conf_state.voters.count > 0);
     }
     bool led = !quorum || !any; /* a node that nobody added has no members */
@@ -208,20 +212,30 @@ static void live(struct cluster *cluster, struct member *member, uint64_t round)
     }
 }
 
-/* Whoever is no member any more is switched off, as an operator would. */
+/* Without the recommended options, an operator must stop a removed node. */
+static bool runs(const struct cluster *cluster, uint64_t id)
+{
+    return cluster->options == OPTIONS_RECOMMENDED ||
+           is_member(members_of(cluster), id);
+}
+
+static bool must_progress(const struct cluster *cluster)
+{
+    return cluster->options == OPTIONS_RECOMMENDED || members_agree(cluster);
+}
+
 static void live_one_round(struct cluster *cluster, uint64_t round)
 {
     uint64_t under_way = cluster->in_flight.count;
     for (uint64_t i = 0; i < under_way; i++) {
         struct rc_message m = cluster_take_out(&cluster->in_flight, 0);
-        if (is_member(members_of(cluster), m.to) &&
-            is_member(members_of(cluster), m.from)) {
+        if (runs(cluster, m.to) && runs(cluster, m.from)) {
             cluster_arrive(cluster, &m);
         }
         rc_message_release(&m);
     }
     for (uint64_t i = 0; i < cluster->count; i++) {
-        if (is_member(members_of(cluster), cluster->members[i].id)) {
+        if (runs(cluster, cluster->members[i].id)) {
             live(cluster, &cluster->members[i], round);
             cluster_check(cluster, &cluster->members[i]);
         }
@@ -244,7 +258,7 @@ void cluster_come_to_rest(struct cluster *cluster)
 {
     enum { ROUNDS = 8000 };
     uint64_t goal = cluster->top + 5;
-    if (!members_agree(cluster)) {
+    if (!must_progress(cluster)) {
         return;
     }
     cluster->quiet = true;
@@ -254,7 +268,7 @@ void cluster_come_to_rest(struct cluster *cluster)
         if (all_have(cluster, goal)) {
             return;
         }
-        if (round == ROUNDS && members_agree(cluster)) {
+        if (round == ROUNDS && must_progress(cluster)) {
             cluster_broken(cluster, "there is no progress though all is quiet");
         }
         if (round == ROUNDS) {

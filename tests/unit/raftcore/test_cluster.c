@@ -6,6 +6,7 @@
 #include "tests/support/rc_cluster.h"
 #include "tests/support/seeds.h"
 #include "tests/support/suites.h"
+#include "tests/support/varied.h"
 
 enum { STEPS = 6000 };
 
@@ -24,6 +25,9 @@ START_TEST(every_safety_property_holds)
         sum.reads += is.reads;
         sum.leased += is.leased;
         sum.leaders += is.leaders;
+        sum.resumed += is.resumed;
+        sum.refused += is.refused;
+        sum.early += is.early;
         rested += is.came_to_rest;
         elected += is.elected;
     }
@@ -34,6 +38,9 @@ START_TEST(every_safety_property_holds)
     ck_assert_uint_gt(sum.reads, seeds);
     ck_assert_uint_gt(sum.leased, seeds / 4);
     ck_assert_uint_gt(sum.leaders, 3 * seeds);
+    ck_assert_uint_gt(sum.resumed, seeds / 2);
+    ck_assert_uint_gt(sum.refused, seeds / 10);
+    ck_assert_uint_gt(sum.early, seeds);
     ck_assert_uint_gt(rested, seeds / 2);
     ck_assert_uint_gt(elected, seeds / 4);
 }
@@ -50,12 +57,37 @@ START_TEST(the_same_seed_is_the_same_run)
 }
 END_TEST
 
+/* clang-format off */
+#define OPTIONS(X) \
+    X(id) X(election_tick) X(heartbeat_tick) X(storage) X(applied) \
+    X(async_storage_writes) X(max_size_per_msg) \
+    X(max_committed_size_per_ready) X(max_uncommitted_entries_size) \
+    X(max_inflight_msgs) X(max_inflight_bytes) X(check_quorum) X(pre_vote) \
+    X(read_only_option) X(disable_proposal_forwarding) \
+    X(disable_conf_change_validation) X(step_down_on_removal) \
+    X(report_refused_changes) X(member_epochs) X(priority) X(commit_group) \
+    X(commit_group_self) X(commit_in_votes) X(keep_going_after_loss) \
+    X(logger) X(tracer) X(random) X(random_self) X(seed)
+/* clang-format on */
+
+START_TEST(every_option_is_varied)
+{
+    enum { SEEDS = 100 };
+    struct rc_config configs[SEEDS];
+    for (uint64_t i = 0; i < SEEDS; i++) {
+        configs[i] = cluster_run(i + 1, STEPS / 100).config;
+    }
+    ASSERT_ALL_VARY(struct rc_config, OPTIONS, configs, SEEDS);
+}
+END_TEST
+
 SUITE(raftcore_cluster)
 {
     Suite *suite = suite_create("raftcore_cluster");
     TCase *tcase = tcase_create("cluster");
     tcase_add_test(tcase, every_safety_property_holds);
     tcase_add_test(tcase, the_same_seed_is_the_same_run);
+    tcase_add_test(tcase, every_option_is_varied);
     suite_add_tcase(suite, tcase);
     return suite;
 }

@@ -163,9 +163,17 @@ static void take_part_of_vote(struct tr_node *node, struct peer *peer,
         }
     }
 
-    if (found->count > before) {
-        await_votes(node);
-        ask(node, peer);
+    if (found->count == before) {
+        return;
+    }
+
+    /* The rest may take longer than a lease. Those who have voted are asked
+     * again too, or they would campaign themselves. */
+    await_votes(node);
+    for (size_t i = 0; i < node->peer_count; i++) {
+        if (node->peers[i] == peer || node->peers[i]->granted) {
+            ask(node, node->peers[i]);
+        }
     }
 }
 

@@ -89,6 +89,35 @@ START_TEST(a_vote_brings_its_records_in_parts)
 }
 END_TEST
 
+/* Node 3 has voted at once, and must not give up on the candidate meanwhile. */
+START_TEST(a_vote_may_take_longer_than_a_lease)
+{
+    enum { RECORDS = 10 };
+    struct script *s = script_new(5, 1);
+    s->at[1].config.batch = 1;
+    script_restart(s, 1);
+    script_elect(s, 1, "12345");
+    for (int i = 0; i <= RECORDS; i++) {
+        script_lose(s, 1, 0);
+        script_propose(s, 1, "x+1");
+    }
+    script_pass(s, 1, 2);
+
+    script_campaign(s, 2);
+    for (int i = 0; i < RECORDS; i++) {
+        s->now += 300 * TR_MS;
+        for (int voter = 3; voter >= 1; voter -= 2) {
+            script_pass(s, 2, voter);
+            tr_node_tick(s->at[voter].node, s->now);
+            script_take(s, voter);
+            script_pass(s, voter, 2);
+        }
+    }
+    script_expect_role(s, 3, TR_FOLLOWER, 2, 2);
+    expect_to_apply(s, 3, RECORDS + 1, "123");
+}
+END_TEST
+
 /* Slot 1 stays open, so the snapshot has the records after it. */
 START_TEST(the_records_of_a_snapshot_are_sent_in_parts)
 {
@@ -148,6 +177,7 @@ SUITE(traft_sizes)
     tcase_add_test(tcase, the_records_of_a_snapshot_are_sent_in_parts);
     tcase_add_test(tcase, a_part_is_no_larger_than_a_message);
     tcase_add_test(tcase, a_command_that_fits_no_message_is_refused);
+    tcase_add_test(tcase, a_vote_may_take_longer_than_a_lease);
     suite_add_tcase(suite, tcase);
     return suite;
 }

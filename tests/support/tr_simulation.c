@@ -21,6 +21,17 @@ static uint64_t below(struct simulation *sim, uint64_t bound)
     return random_below(random_at(sim->key, sim->draws++), bound);
 }
 
+uint64_t simulation_below(struct simulation *sim, uint64_t bound)
+{
+    return below(sim, bound);
+}
+
+/* For the uses that only a wide cluster makes: true once in so many times. */
+static bool varies(struct simulation *sim, uint64_t times)
+{
+    return sim->wide && below(sim, times) == 0;
+}
+
 /* For faults, which stop at the end. */
 static bool fails(struct simulation *sim, uint64_t permille)
 {
@@ -29,7 +40,8 @@ static bool fails(struct simulation *sim, uint64_t permille)
 
 /* ---- Clocks --------------------------------------------------------------*/
 
-static int64_t clock_of(const struct simulation *sim, const struct host *host)
+int64_t simulation_clock_of(const struct simulation *sim,
+                            const struct host *host)
 {
     return host->ahead + sim->now + sim->now / 1000 * host->fast_permille;
 }
@@ -106,6 +118,7 @@ static void restore(struct simulation *sim, struct host *host,
 {
     LAB_ASSERT(snapshot->state.size == sizeof host->machine);
     memcpy(&host->machine, snapshot->state.data, sizeof host->machine);
+    host->earlier_end = 0;
     sim->result.restored++;
 }
 
@@ -120,6 +133,12 @@ static void finish(struct simulation *sim, struct host *host,
     }
     for (size_t i = 0; i < todo->answers.count; i++) {
         simulation_check_answer(sim, host, &todo->answers.at[i]);
+    }
+
+    const struct tail_bitmap *applied = tr_node_status(host->node).applied;
+    if (tb_first_hole(applied) == tb_end(applied) && varies(sim, 8)) {
+        host->earlier = host->machine;
+        host->earlier_end = tb_end(applied);
     }
 }
 
@@ -142,13 +161,14 @@ static void perform(struct simulation *sim, struct host *host)
         return;
     }
     if (todo.change) {
-        tr_saved_write(&host->saved, todo.change);
+        simulation_save(sim, host, todo.change);
     }
     if (todo.restore) {
         simulation_forget(host);
     }
     simulation_check(sim, host, todo.change);
     for (size_t i = 0; i < todo.messages.count && crash != 1; i++) {
+        simulation_check_size(sim, host, &todo.messages.at[i]);
         send(sim, &todo.messages.at[i]);
     }
     if (crash > 2) {
@@ -170,7 +190,15 @@ static void take(struct simulation *sim, struct host *host)
 static void start(struct simulation *sim, struct host *host)
 {
     memset(&host->machine, 0, sizeof host->machine);
-    host->node = tr_node_new(&host->config, &host->saved, clock_of(sim, host));
+    host->earlier_end = 0;
+    if (sim->wide) {
+        simulation_draw_config(sim, &host->config);
+    }
+    if (!varies(sim, 3)) {
+        simulation_reload(sim, host);
+    }
+    host->node = tr_node_new(&host->config, &host->saved,
+                             simulation_clock_of(sim, host));
     take(sim, host);
 }
 
@@ -190,64 +218,23 @@ static struct host *find_leader(struct simulation *sim)
     return NULL;
 }
 
-static void propose(struct simulation *sim, struct host *host)
-{
-    static const char *const ops[] = {"set", "set", "add", "get"};
-    char op[4], key[2] = {(char)('a' + below(sim, sim->keys)), '\0'};
-    int64_t client = below(sim, 5) > 0 ? 0 : 1 + (int64_t)below(sim, 3);
-    int64_t number = 1 + (int64_t)sim->tokens;
-    memcpy(op, ops[below(sim, 4)], 4);
-    struct tr_request request = {
-        .command = {.kind = TR_NUMBER, .op = op, .key = key, .number = number},
-        .client = client,
-        /* Sometimes it repeats an old request. */
-        .client_seq = client ? number / (1 + (int64_t)below(sim, 2)) : 0,
-    };
-    (void)tr_node_propose(host->node, clock_of(sim, host), &request,
-                          simulation_token(sim, number));
-}
-
-static void read(struct simulation *sim, struct host *host)
-{
-    uint64_t token = simulation_token(sim, 0);
-    simulation_note_read(sim, token);
-    (void)tr_node_read(host->node, clock_of(sim, host),
-                       below(sim, 2) ? TR_READ_LEASE : TR_READ_INDEX, token);
-}
-
-/* A random set of members, with majorities, or those of now and then at once;
- * or the majorities of some only. Many are refused. */
-static void reconfigure(struct simulation *sim, struct host *host)
-{
-    int64_t ids[SIM_NODES];
-    size_t count = 0;
-    struct tr_cluster now = tr_cluster_copy(tr_node_status(host->node).cluster);
-    uint64_t members = below(sim, UINT64_C(1) << sim->count);
-    for (int i = 0; i < sim->count; i++) {
-        ids[i] = i + 1;
-    }
-    count = (size_t)sim->count;
-    struct tr_cluster next = tr_cluster_of(ids, count);
-    char reason[TR_REASON_SIZE];
-    if (tr_cluster_set_majorities(&next, members)) {
-        if (below(sim, 2) == 0) {
-            (void)tr_cluster_set_joint(&next, &next, &now);
-        }
-        (void)tr_node_reconfigure(host->node, clock_of(sim, host), &next,
-                                  simulation_token(sim, 0), reason);
-    }
-    tr_cluster_release(&now);
-    tr_cluster_release(&next);
-}
-
 static void compact(struct simulation *sim, struct host *host)
 {
     perform(sim, host);
-    if (host->node) {
-        struct bytes state = bytes_of(&host->machine, sizeof host->machine);
-        tr_node_compact(host->node, bytes_copy(state),
-                        (int64_t)below(sim, 100));
+    if (!host->node) {
+        return;
     }
+
+    int64_t keep = varies(sim, 2) ? 0 : (int64_t)below(sim, 100);
+    if (host->earlier_end > 0 && below(sim, 2)) {
+        struct bytes state = bytes_of(&host->earlier, sizeof host->earlier);
+        tr_node_compact_below(host->node, host->earlier_end, bytes_copy(state),
+                              keep);
+    } else {
+        struct bytes state = bytes_of(&host->machine, sizeof host->machine);
+        tr_node_compact(host->node, bytes_copy(state), keep);
+    }
+    host->earlier_end = 0;
 }
 
 static void act(struct simulation *sim)
@@ -265,17 +252,18 @@ static void act(struct simulation *sim)
     if (what < 2 && !sim->quiet && !sim->sturdy) {
         stop(sim, host);
     } else if (what < 70) {
-        for (uint64_t i = below(sim, 4) + 1; i > 0; i--) {
-            propose(sim, host);
+        for (uint64_t i = below(sim, varies(sim, 16) ? sim->burst : 4) + 1;
+             i > 0; i--) {
+            simulation_propose(sim, host);
         }
     } else if (what < 85) {
-        read(sim, host);
+        simulation_read(sim, host);
     } else if (what < 93 && !sim->quiet && !sim->steady) {
-        reconfigure(sim, host);
+        simulation_reconfigure(sim, host);
     } else {
         host = &sim->hosts[1 + below(sim, (uint64_t)sim->count)];
     }
-    if (what >= 93 && host->node) {
+    if ((what >= 93 || varies(sim, 10)) && host->node) {
         compact(sim, host);
     }
     if (host->node) {
@@ -295,9 +283,11 @@ static void arrive(struct simulation *sim, size_t i)
 {
     struct tr_message m = sim->flights[i].message;
     sim->flights[i] = sim->flights[--sim->flight_count];
-    struct host *host = &sim->hosts[m.to];
-    if (host->node && !is_cut(sim, m.from, m.to)) {
-        enum tr_error error = tr_node_step(host->node, clock_of(sim, host), &m);
+    int64_t from = m.from - sim->id_offset, to = m.to - sim->id_offset;
+    struct host *host = &sim->hosts[to];
+    if (host->node && !is_cut(sim, from, to)) {
+        enum tr_error error =
+            tr_node_step(host->node, simulation_clock_of(sim, host), &m);
         if (error != TR_OK && error != TR_TOO_FAR) {
             simulation_broken(sim, "a node refuses what another has sent");
         }
@@ -323,7 +313,7 @@ static void next_event(struct simulation *sim)
     if (message) {
         arrive(sim, first);
     } else if (host->node) {
-        tr_node_tick(host->node, clock_of(sim, host));
+        tr_node_tick(host->node, simulation_clock_of(sim, host));
         take(sim, host);
     } else {
         start(sim, host);
@@ -332,7 +322,7 @@ static void next_event(struct simulation *sim)
 
 /* ---- A run ---------------------------------------------------------------*/
 
-static void begin(struct simulation *sim, uint64_t seed)
+static void begin(struct simulation *sim, uint64_t seed, bool wide)
 {
     static const int64_t leases_ms[] = {30, 60, 1000};
     static const uint64_t losses[] = {0, 50, 200, 500}; /* permille */
@@ -346,8 +336,26 @@ static void begin(struct simulation *sim, uint64_t seed)
     sim->repeats = below(sim, 3) * 50;
     sim->keys = 1 + below(sim, SIM_KEYS);
     sim->busy = 2 + below(sim, 10);
+    sim->lease = lease;
+    sim->wide = wide;
+    sim->shared = (struct tr_config){
+        .cluster_id = 7,
+        .cluster = &sim->first,
+        .rules = ordered ? NULL : &tr_map_rules,
+        .seed = seed,
+        .lease = lease,
+        .heartbeat = lease / 5,
+        .resend = slow ? lease : lease / 5,
+        .drift_permille = DRIFT_PERMILLE,
+        .pre_vote = pre_vote,
+        .ordered = ordered,
+    };
+    if (wide) {
+        simulation_draw_shared(sim);
+    }
+
     for (int i = 0; i < sim->count; i++) {
-        ids[i] = i + 1;
+        ids[i] = sim->id_offset + i + 1;
     }
     sim->first = tr_cluster_of(ids, (size_t)sim->count);
     if (below(sim, 3) == 0) {
@@ -356,22 +364,17 @@ static void begin(struct simulation *sim, uint64_t seed)
     }
     for (int i = 1; i <= sim->count; i++) {
         struct host *host = &sim->hosts[i];
-        host->config = (struct tr_config){
-            .id = i,
-            .cluster_id = 7,
-            .cluster = &sim->first,
-            .rules = ordered ? NULL : &tr_map_rules,
-            .seed = seed,
-            .lease = lease,
-            .heartbeat = lease / 5,
-            .resend = slow ? lease : lease / 5,
-            .drift_permille = DRIFT_PERMILLE,
-            .pre_vote = pre_vote,
-            .ordered = ordered,
-        };
+        host->config = sim->shared;
+        host->config.id = host->voted_for.id = ids[i - 1];
+        if (wide) {
+            simulation_draw_config(sim, &host->config);
+        }
+        host->saves_parts = varies(sim, 3);
         host->ahead = (int64_t)below(sim, 1000) * TR_MS;
-        host->fast_permille = (int64_t)below(sim, DRIFT_PERMILLE);
-        host->node = tr_node_new(&host->config, NULL, clock_of(sim, host));
+        host->fast_permille =
+            (int64_t)below(sim, (uint64_t)sim->shared.drift_permille + wide);
+        host->node =
+            tr_node_new(&host->config, NULL, simulation_clock_of(sim, host));
     }
 }
 
@@ -380,6 +383,7 @@ static void end(struct simulation *sim)
     for (int i = 1; i <= sim->count; i++) {
         stop(sim, &sim->hosts[i]);
         tr_saved_release(&sim->hosts[i].saved);
+        bytes_free(&sim->hosts[i].parts);
     }
     for (size_t i = 0; i < sim->flight_count; i++) {
         tr_message_release(&sim->flights[i].message);
@@ -437,16 +441,60 @@ static void heal(struct simulation *sim)
     }
 }
 
+/* Cut off the leader and as many others as a quorum can spare. The rest have
+ * just compacted their logs, and must commit all that their new leader finds.
+ */
+static void elect_in_a_quorum(struct simulation *sim, int64_t duration)
+{
+    const struct host *old = find_leader(sim);
+    for (int k = 0; k < sim->count; k++) {
+        int i = 1 + (k + (old ? (int)(old - sim->hosts) - 1 : 0)) % sim->count;
+        uint64_t side = sim->side | UINT64_C(1) << i;
+        if (tr_cluster_is_quorum(&sim->first, ~side >> 1)) {
+            sim->side = sim->deaf = side;
+        } else if (sim->hosts[i].node) {
+            compact(sim, &sim->hosts[i]);
+        }
+    }
+
+    bool led = false;
+    for (int64_t until = sim->now + duration; !led && sim->now < until;) {
+        next_event(sim);
+        const struct host *host = find_leader(sim);
+        led = host && (sim->side >> (host - sim->hosts) & 1) == 0 &&
+              tr_node_status(host->node).established;
+    }
+    if (!led) {
+        simulation_broken(sim, "the end: a connected quorum has no leader");
+    }
+    heal(sim);
+}
+
 /* After some time a command must get through. */
 static void come_to_rest(struct simulation *sim)
 {
-    int64_t lease = sim->hosts[1].config.lease;
+    int64_t lease = sim->lease;
     heal(sim);
-    (void)rests_within(sim, 10 * lease + 2000 * TR_MS);
+    for (int i = 1; sim->any_times && i <= sim->count; i++) {
+        stop(sim, &sim->hosts[i]); /* to start with the recommended times */
+    }
+    sim->any_times = false;
+
+    /* With the smallest limits, each byte of a snapshot and each record takes a
+     * round trip or a timeout of its own. */
+    int64_t parts =
+        sim->wide ? SIM_NODES * (int64_t)sizeof(struct machine) * DELAY * 2 +
+                        (int64_t)sim->tokens * lease
+                  : 0;
+    int64_t patience = 10 * lease + 2000 * TR_MS + parts;
+    if (sim->wide && sim->steady) {
+        elect_in_a_quorum(sim, patience);
+    }
+    (void)rests_within(sim, patience);
     struct host *leader = find_leader(sim);
     uint64_t before = sim->result.answers;
     if (leader) {
-        propose(sim, leader);
+        simulation_propose(sim, leader);
         take(sim, leader);
     }
     bool rests = rests_within(sim, 4 * lease + 500 * TR_MS);
@@ -472,12 +520,14 @@ static void go_through(struct simulation *sim, uint64_t events)
 struct simulation_result simulate(uint64_t seed, uint64_t events)
 {
     struct simulation *sim = lab_xmalloc(sizeof *sim);
-    begin(sim, seed);
+    begin(sim, seed, seed % 4 != 0);
     go_through(sim, events);
     if (!sim->result.broken) {
         come_to_rest(sim);
     }
     struct simulation_result result = sim->result;
+    result.config = sim->hosts[1].config;
+    result.quorums = sim->first.quorum_count;
     end(sim);
     free(sim);
     return result;
@@ -503,7 +553,7 @@ static bool is_led(const struct simulation *sim)
 int64_t simulate_heal(uint64_t seed, int64_t *lease, int64_t *round_trip)
 {
     struct simulation *sim = lab_xmalloc(sizeof *sim);
-    begin(sim, seed);
+    begin(sim, seed, false);
     sim->sturdy = true;
     go_through(sim, 1000);
     heal(sim);

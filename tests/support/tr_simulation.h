@@ -21,20 +21,31 @@
  *   sets             applied, within committed, within accepted; none shrinks
  *   answers          an answered command is applied; a read sees all that was
  *                    answered before it was asked
+ *   bytes            what a node saves or sends is within its limits, and can
+ *                    be read
+ *
+ * Three clusters in four draw all options anew at each start of a node. The
+ * others keep usual ones, under which more is committed.
  *
  * At the end faults stop. Then a leader must come, execute a command, and all
- * members must reach its state. */
+ * members must reach its state. If the configuration stays, a bare quorum must
+ * elect one first. */
 #ifndef TESTS_SUPPORT_TR_SIMULATION_H
 #define TESTS_SUPPORT_TR_SIMULATION_H
 
 #include <stdint.h>
+
+#include "traft/traft.h"
 
 struct simulation_result {
     const char *broken; /* NULL: all facts held */
     uint64_t event;     /* after which one did not */
     uint64_t committed; /* slots */
     uint64_t leaders, changes, restored, reads, answers;
-    uint64_t hash; /* of all that happened */
+    uint64_t hash;           /* of all that happened */
+    uint64_t parts;          /* of snapshots, other than their last */
+    struct tr_config config; /* of one node; do not follow its pointers */
+    size_t quorums;          /* of config.cluster */
 };
 
 /* After some seconds of cut links and lost messages, but no crash, the network

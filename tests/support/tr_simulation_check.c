@@ -196,7 +196,9 @@ static void check_ballots(struct simulation *sim, struct host *host,
             tr_ballot_compare(status->voted_for, host->voted_for) >= 0 &&
                 tr_ballot_compare(status->committer, host->committer) >= 0,
             "promises: a ballot falls");
-    require(sim, tr_ballot_compare(status->committer, status->voted_for) <= 0,
+    require(sim,
+            status->committer.term == 0 ||
+                tr_ballot_compare(status->committer, status->voted_for) <= 0,
             "promises: a log is held under a ballot that was not promised");
     require(sim,
             status->role != TR_LEADER ||

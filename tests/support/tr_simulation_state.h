@@ -18,7 +18,11 @@ struct host {
     struct tr_config config;
     struct tr_node *node; /* NULL: crashed */
     struct tr_saved saved;
+    bool saves_parts;   /* as wire.h describes; */
+    struct bytes parts; /* all but the last one */
     struct machine machine;
+    struct machine earlier;       /* when it had exactly the slots */
+    int64_t earlier_end;          /* below this one; 0: never */
     int64_t up_at;                /* when it starts again */
     int64_t ahead, fast_permille; /* of its clock */
 
@@ -63,6 +67,13 @@ struct simulation {
     /* Bit i: on which side of a cut i is; it hears nobody; it and the others of
      * this set do not hear each other. */
     uint64_t side, deaf, apart;
+    uint64_t burst; /* commands at once, at most */
+    bool wide;      /* options and sizes are drawn from their whole ranges */
+    bool small;     /* most snapshots and batches go in parts */
+    bool any_times; /* also those with which traft.h promises no progress */
+    struct tr_config shared; /* what all nodes begin their draws with */
+    int64_t lease;
+    int64_t id_offset; /* from the number of a host to its id */
     int count;
     struct tr_cluster first;
     struct host hosts[SIM_NODES + 1]; /* from 1 */
@@ -80,6 +91,33 @@ struct simulation {
 
     struct simulation_result result;
 };
+
+uint64_t simulation_below(struct simulation *sim, uint64_t bound);
+int64_t simulation_clock_of(const struct simulation *sim,
+                            const struct host *host);
+
+/* ---- tr_simulation_requests.c --------------------------------------------*/
+
+void simulation_propose(struct simulation *sim, struct host *host);
+void simulation_read(struct simulation *sim, struct host *host);
+void simulation_reconfigure(struct simulation *sim, struct host *host);
+
+/* ---- tr_simulation_options.c ---------------------------------------------*/
+
+void simulation_draw_shared(struct simulation *sim);
+void simulation_draw_config(struct simulation *sim, struct tr_config *config);
+
+/* ---- tr_simulation_bytes.c -----------------------------------------------*/
+
+void simulation_save(struct simulation *sim, struct host *host,
+                     const struct tr_change *change);
+
+/* Replace the saved state by what its bytes decode to. */
+void simulation_reload(struct simulation *sim, struct host *host);
+void simulation_check_size(struct simulation *sim, const struct host *host,
+                           const struct tr_message *m);
+
+/* ---- tr_simulation_check.c -----------------------------------------------*/
 
 void simulation_broken(struct simulation *sim, const char *what);
 

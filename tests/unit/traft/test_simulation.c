@@ -15,6 +15,7 @@
 #include "tests/support/seeds.h"
 #include "tests/support/suites.h"
 #include "tests/support/tr_simulation.h"
+#include "tests/support/varied.h"
 #include "traft/removable.h"
 
 enum { EVENTS = 900, SEARCH = 600 };
@@ -33,6 +34,7 @@ START_TEST(every_invariant_holds)
         sum.restored += is.restored;
         sum.reads += is.reads;
         sum.answers += is.answers;
+        sum.parts += is.parts;
     }
     /* And it all did happen. */
     ck_assert_uint_gt(sum.committed, 40 * seeds);
@@ -41,6 +43,7 @@ START_TEST(every_invariant_holds)
     ck_assert_uint_gt(sum.restored, seeds / 2);
     ck_assert_uint_gt(sum.reads, 5 * seeds);
     ck_assert_uint_gt(sum.answers, 30 * seeds);
+    ck_assert_uint_gt(sum.parts, seeds);
 }
 END_TEST
 
@@ -52,6 +55,27 @@ START_TEST(the_same_seed_is_the_same_run)
         ck_assert_uint_eq(once.hash, twice.hash);
         ck_assert_uint_ne(once.hash, simulate(seed + 1, EVENTS).hash);
     }
+}
+END_TEST
+
+/* clang-format off */
+#define OPTIONS(X) \
+    X(id) X(cluster_id) X(cluster) X(rules) X(seed) X(lease) X(heartbeat) \
+    X(resend) X(part) X(drift_permille) X(pre_vote) X(ordered) X(batch)
+/* clang-format on */
+
+START_TEST(every_option_is_varied)
+{
+    enum { SEEDS = 60 };
+    static const struct tr_cluster
+        by_quorums[64]; /* to compare no addresses of the heap */
+    struct tr_config configs[SEEDS];
+    for (uint64_t i = 0; i < SEEDS; i++) {
+        struct simulation_result is = simulate(i + 1, 0);
+        configs[i] = is.config;
+        configs[i].cluster = &by_quorums[is.quorums];
+    }
+    ASSERT_ALL_VARY(struct tr_config, OPTIONS, configs, SEEDS);
 }
 END_TEST
 
@@ -180,6 +204,7 @@ SUITE(traft_simulation)
     tcase_add_test(right, every_invariant_holds);
     tcase_add_test(right, the_same_seed_is_the_same_run);
     tcase_add_test(right, a_leader_comes_soon_after_a_heal);
+    tcase_add_test(right, every_option_is_varied);
     tcase_set_tags(without, ALONE);
     tcase_add_loop_test(without, a_cluster_breaks_without_a_rule, 0,
                         sizeof rows / sizeof rows[0]);

@@ -39,9 +39,9 @@ build/fuzz/fuzz_findings: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: \
     $(call fuzzed,raftcore/*.c) build/fuzz/o/build/gen/raftcore/raftpb.pb-c.o
 build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: FUZZ_LIBS := -lprotobuf-c
-build/fuzz/fuzz_traft_wire: \
+build/fuzz/fuzz_traft_saved build/fuzz/fuzz_traft_wire: \
     $(call fuzzed,traft/*.c) build/fuzz/o/build/gen/traft/traft.pb-c.o
-build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
+build/fuzz/fuzz_traft_saved build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
 
 build/fuzz/fuzz_verdict: \
     $(call fuzzed,$(SCENARIO_FILES) sim/image/mangled.c tester/run/process/*.c tester/cluster/harness/steps.c \
@@ -98,7 +98,7 @@ fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
 
 # For make check-all: the same inputs each time. One run of these is up to 400 calls,
 # a whole report, or a process.
-$(foreach f,class cluster_journal core_calls course description findings journal sweep tape winnow verdict,$(eval RUNS_$(f) := 10000))
+$(foreach f,class cluster_journal core_calls course description findings journal sweep tape traft_saved winnow verdict,$(eval RUNS_$(f) := 10000))
 RUNS_submission := 100
 # -timeout is for one input. By default, a hang would last 20 minutes.
 fuzz_briefly = -seed=1 -timeout=120 -max_len=512 -runs=$(or $(RUNS_$(1)),100000) \

@@ -60,7 +60,8 @@
  *
  * rc_rawnode_new() refuses to start if the entries between the snapshot and
  * config.applied change the members. It cannot know which of these changes the
- * application has rejected, and assumes none.
+ * application has rejected, and assumes none. A durable state machine that
+ * rejects changes must therefore use rc_rawnode_resume().
  *
  *
  * The loop

@@ -198,9 +198,9 @@ struct rc_conf_state core_apply_conf_change(struct core *core,
      * makes the change once more, or panics. The caller still needs the members
      * as of its entry, because it may save them with its state. */
     if (core->log.unstable.snapshot) {
-        (void)rc_reconfigure(&core->before_snapshot, 0, cc, &error);
+        (void)rc_reconfigure(core->before_snapshot, 0, cc, &error);
         rc_text_release(&error);
-        return rc_tracker_conf_state(&core->before_snapshot);
+        return rc_tracker_conf_state(core->before_snapshot);
     }
     struct rc_ids before = member_ids(core);
     if (!rc_reconfigure(&core->tracker, raftlog_last_index(&core->log), cc,

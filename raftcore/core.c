@@ -146,7 +146,10 @@ void core_free(struct core *core)
     }
     raftlog_release(&core->log);
     rc_tracker_release(&core->tracker);
-    rc_tracker_release(&core->before_snapshot);
+    if (core->before_snapshot) {
+        rc_tracker_release(core->before_snapshot);
+        free(core->before_snapshot);
+    }
     read_queue_release(&core->read_queue);
     rc_read_states_release(&core->read_states);
     rc_messages_release(&core->pending_reads);

@@ -120,7 +120,7 @@ static int64_t number_in(const struct rc_payload *data)
 
 static void restore(struct server *s, const struct rc_snapshot *snapshot)
 {
-    if (rc_snapshot_empty(snapshot)) {
+    if (!snapshot || snapshot->index == 0) {
         return;
     }
     s->counter = number_in(snapshot->data);

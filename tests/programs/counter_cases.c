@@ -2,6 +2,7 @@
  * vote, and goes on after removing its leader, which keeps running.
  * Layer: tests. */
 #define main example_main
+/* NOLINTNEXTLINE(bugprone-suspicious-include): its functions are static. */
 #include "examples/counter/raftcore.c"
 #undef main
 

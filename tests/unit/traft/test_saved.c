@@ -2,6 +2,7 @@
  * other.
  * Layer: tests. */
 #include <string.h>
+#include <unistd.h>
 
 #include "tests/support/suites.h"
 #include "tests/support/tr_script.h"
@@ -43,6 +44,20 @@ START_TEST(a_state_may_be_larger_than_a_message)
     struct script *s = with_snapshot(TR_WIRE_MAX + 1);
     expect_readable(&s->at[1].saved);
     script_free(s);
+}
+END_TEST
+
+static void exit_if_too_large(const char *message)
+{
+    _exit(strstr(message, "2 GiB") ? 7 : 1);
+}
+
+/* The encoder must stop before it reads the state, which is not there. */
+START_TEST(a_snapshot_that_cannot_be_read_is_not_written)
+{
+    struct tr_snapshot snapshot = {.state = bytes_of("", (size_t)1 << 31)};
+    lab_assert_set_hook(exit_if_too_large);
+    (void)tr_wire_encode_saved(&(struct tr_saved){.snapshot = &snapshot}, 1);
 }
 END_TEST
 
@@ -136,12 +151,16 @@ END_TEST
 SUITE(traft_saved)
 {
     Suite *suite = suite_create("traft_saved");
-    TCase *tcase = tcase_create("saved");
+    TCase *tcase = tcase_create("saved"), *fatal = tcase_create("fatal");
     tcase_add_test(tcase, a_state_may_be_larger_than_a_message);
     tcase_add_test(tcase, a_log_may_be_longer_than_a_bitmap_spans);
     tcase_add_test(tcase, earlier_parts_may_have_records_that_are_purged);
     tcase_add_test(tcase, a_truncated_state_is_refused);
     tcase_add_test(tcase, a_flipped_bit_is_refused_or_a_node_starts);
+    tcase_set_tags(fatal, ALONE);
+    tcase_add_exit_test(fatal, a_snapshot_that_cannot_be_read_is_not_written,
+                        7);
     suite_add_tcase(suite, tcase);
+    suite_add_tcase(suite, fatal);
     return suite;
 }

@@ -100,8 +100,8 @@ uint64_t rc_majority_committed(const struct rc_ids *ids, rc_acked_index acked,
     uint64_t *indexes =
         count <= ON_STACK ? few : must_malloc(count * sizeof(*indexes));
     for (size_t i = 0; i < count; i++) {
-        indexes[i] = 0; /* unless acked() says more */
-        acked(context, ids->at[i], &indexes[i]);
+        uint64_t index = 0;
+        indexes[i] = acked(context, ids->at[i], &index) ? index : 0;
     }
     uint64_t committed = rc_majority_index(indexes, count);
     if (indexes != few) {

@@ -43,6 +43,21 @@ static void tick_all(int ticks)
 
 /* ---- The leader ----------------------------------------------------------*/
 
+/* A first snapshot of term 1 looks like a commit of the first leader's term. */
+START_TEST(votes_alone_give_no_lease)
+{
+    struct rct_node *n = RCT_NODE_AT(1, 1, 1, "1 2 3", LEASES);
+    rc_memory_storage_set_hard_state(n->ms, (struct rc_hard_state){0, 0, 0});
+    rct_restart(n);
+    rct_lead(n);
+
+    ck_assert_int_eq(rct_read(n, "r"), RC_OK);
+    rct_run(n);
+    ck_assert_str_eq(rct_reads(n), "");
+    rct_node_free(n);
+}
+END_TEST
+
 START_TEST(heartbeats_keep_the_lease_and_a_partition_ends_it)
 {
     for (int i = 0; i < 31; i++) {
@@ -170,6 +185,7 @@ SUITE(raftcore_lease_reads)
     tcase_add_loop_test(tc, promise_survives_a_restart_and_a_higher_term, 0, 2);
     tcase_add_test(tc, transfer_overrides_promises);
     tcase_add_test(tc, sole_voter_campaigns_at_once_after_a_restart);
+    tcase_add_test(tc, votes_alone_give_no_lease);
     suite_add_tcase(suite, tc);
     return suite;
 }

@@ -517,10 +517,10 @@ static void go_through(struct simulation *sim, uint64_t events)
     }
 }
 
-struct simulation_result simulate(uint64_t seed, uint64_t events)
+static struct simulation_result run(uint64_t seed, uint64_t events, bool wide)
 {
     struct simulation *sim = lab_xmalloc(sizeof *sim);
-    begin(sim, seed, seed % 4 != 0);
+    begin(sim, seed, wide);
     go_through(sim, events);
     if (!sim->result.broken) {
         come_to_rest(sim);
@@ -531,6 +531,16 @@ struct simulation_result simulate(uint64_t seed, uint64_t events)
     end(sim);
     free(sim);
     return result;
+}
+
+struct simulation_result simulate(uint64_t seed, uint64_t events)
+{
+    return run(seed, events, seed % 4 != 0);
+}
+
+struct simulation_result simulate_usual(uint64_t seed, uint64_t events)
+{
+    return run(seed, events, false);
 }
 
 /* Does a leader serve who has the greatest ballot that anybody promised? */

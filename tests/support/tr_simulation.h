@@ -55,4 +55,8 @@ int64_t simulate_heal(uint64_t seed, int64_t *lease, int64_t *round_trip);
 
 struct simulation_result simulate(uint64_t seed, uint64_t events);
 
+/* With the usual options only, as in simulate_heal(). No such run takes long.
+ */
+struct simulation_result simulate_usual(uint64_t seed, uint64_t events);
+
 #endif

@@ -145,7 +145,7 @@ static uint64_t next_broken(uint64_t seed, uint64_t last)
         lab_assert_set_hook(end_quietly);
         for (*at = seed + 1; *at <= last; ++*at) {
             limit_cpu();
-            if (simulate(*at, EVENTS).broken) {
+            if (simulate_usual(*at, EVENTS).broken) {
                 _exit(1);
             }
         }

@@ -62,7 +62,7 @@ raft 01 TestFigure8Unreliable2C 1 3 1\. server . is elected leader
 kv 01 TestUnreliable3A 1 4 ^ +clerk . retries its append, which has already reached server
 kv 12 TestLossUnordered 1 3 \. .*clerk . appends ; ^ +clerk . retries its append
 shardkv 01 TestShardJoinLeave 1 6 calls Join\(.*\) ; configuration .: shard . moves from group . to group
-shardkv 05 TestShardRetryAfterMove 1 10 retries its append ; calls Move\(0, 2\) ; shard 0 moves from group 1 to group 2
+shardkv 05 TestShardRetryAfterMove 1 8 retries its append ; calls Move\(3, 1\) ; shard 3 moves from group 3 to group 1
 pb 01 TestViewWaitsForAck 1 2 calls Ping \{server: ., number: .\} on server 0 ; ^ +it replies \{number: 2,
 pb 12 TestPBLateTransfer 1 1 1\. the test's own code runs$ ; ^ +server 2 starts$ ; has not returned
 pb 19 TestPBEpisodeTwo 30 7 Transfer from server . to server . fails, but arrives after ; server . restarts

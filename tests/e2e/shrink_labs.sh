@@ -70,7 +70,7 @@ pb 24 TestPBLateAnswer 1 9 the reply to .* Forward from server . to server . is 
 paxos 01 TestPaxosManyUnreliable 1 3 calls Start \{.*value: ".*"\} on server .$
 paxos 12 TestPaxosStorms 1 9 Step from server . to server . is lost ; the reply to .* is delayed for
 paxos 15 TestPaxosEpisodeTwo 1 6 1\. the test's own code runs up to its random faults ; the test demands progress ; then: paxos_min
-mapreduce 07 TestMRUnreliable 2 3 the reply to .* Report from server . to server 0 is lost ; then: Done returned true, but there is no file
+mapreduce 07 TestMREpisodeOne 2 2 the reply to .* Report from server . to server 0 is lost ; then: Done returned true, but there is no file
 mapreduce 14 TestMREpisodeOne 2 3 GetTask from server . to server 0 is lost ; which replies \{done: false\} ; after 250 s
 txn 07 TestTxnUnreliable 1 4 Decide from server . to server . is lost ; then: client . has waited
 txn 12 TestTxnLocksRecovered 2 4 ^shrunk to .*20 of 20 ; every Prepare .* is delayed ; server . restarts$ ; then: T[0-9]+ read "." without

@@ -15,7 +15,7 @@ waits=build/plain/mutants/field/36-candidate-waits-for-all.so
 file=$scratch/s.json
 rafts=(TestEpisode{WholeLogs,One,Two,Three,Four,Five})
 
-shows 0 '^65 passed, 0 failed' test episodes --seeds 5 --policy mixed --verify -j 1
+shows 0 '^75 passed, 0 failed' test episodes --seeds 5 --policy mixed --verify -j 1
 shows 0 '^30 passed, 0 failed' test "${rafts[@]}" --seeds 5 --judge -j 1 --impl $compact
 
 shows 1 '^  an election after a silence: ' test TestEpisodeThree --seeds 100 --fail-fast -j 1 --impl $waits

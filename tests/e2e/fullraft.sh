@@ -31,7 +31,7 @@ shows 0 "$all_pass" run TestMembersChangeBeforeCommit
 
 # A late refusal must not take nextIndex back to matchIndex, or the leader may send its snapshot
 # forever. Few runs show that, and the diagnosis of this one needs many listeners.
-late=(TestEpisodeSpareVoters --seed 3555137776729258 --policy pos --impl "$scratch/raft.c")
+late=(tests/data/scenarios/late-refusal.json --seed 3555137776729258 --policy pos --impl "$scratch/raft.c")
 tests/stages/cut.sh fullraft reads >"$scratch/raft.c"
 shows 0 '^1 passed' test "${late[@]}"
 sed -i 's/next - 1 <= rf->match\[peer\]/false/' "$scratch/raft.c"

@@ -35,7 +35,7 @@ static const struct {
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
      "lab, like, servers, groups, clerks, voters, first_groups, seed, seeds, "
-     "test_seed, policy, network, drops, "
+     "test_seed, rotation, policy, network, drops, "
      "watch_saves, watch_silences, no_snapshots, draw_snapshots, "
      "snapshot_every, service, max_raft_state, steps, then_ms, breaks, "
      "minimal, origin"},

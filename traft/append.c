@@ -17,6 +17,7 @@ static bool overrides(const struct tr_node *node, const struct tr_record *later,
 {
     return later->command.kind != TR_CONFIG &&
            earlier->command.kind != TR_CONFIG &&
+           node->config.rules->overrides &&
            node->config.rules->overrides(later, earlier);
 }
 

@@ -16,11 +16,13 @@ extern "C" {
 #endif
 
 struct tr_rules {
-    /* Must both be executed in the same order everywhere? Symmetric. */
+    /* Must both be executed in the same order everywhere? Symmetric, and
+     * required. */
     bool (*interferes)(const struct tr_record *a, const struct tr_record *b);
     /* Can nobody notice the earlier one, neither by state nor by an answer,
      * once the later one is executed? Transitive. Both interfere, and whatever
-     * interferes with the earlier one also does with the later one. */
+     * interferes with the earlier one also does with the later one. NULL: no
+     * command overrides another. */
     bool (*overrides)(const struct tr_record *later,
                       const struct tr_record *earlier);
 };

@@ -75,7 +75,7 @@ static bool never(const struct tr_record *a, const struct tr_record *b)
 
 /* Additions commute, and none makes another needless. If one returned the new
  * sum, their order would matter, and they would have to interfere. */
-static const struct tr_rules rules = {.interferes = never, .overrides = never};
+static const struct tr_rules rules = {.interferes = never};
 
 /* A snapshot is the counter, in this machine's byte order. */
 static void restore(struct server *s, const struct tr_snapshot *snapshot)

@@ -114,6 +114,22 @@ START_TEST(every_rule_has_a_script)
 }
 END_TEST
 
+START_TEST(rules_need_not_let_anything_override)
+{
+    struct tr_rules rules = {.interferes = tr_map_rules.interferes};
+    struct script *s = script_new(3, 1);
+    tr_node_free(s->at[1].node);
+    s->at[1].config.rules = &rules;
+    s->at[1].node = tr_node_new(&s->at[1].config, NULL, 0);
+
+    script_elect(s, 1, "123");
+    ck_assert_int_eq(script_propose(s, 1, "x=1"), TR_OK);
+    ck_assert_int_eq(script_propose(s, 1, "x=2"), TR_OK);
+    script_expect_set(&tr_node_record(s->at[1].node, 1)->depends, "0:1");
+    script_free(s);
+}
+END_TEST
+
 SUITE(traft_rules)
 {
     Suite *suite = suite_create("traft_rules");
@@ -121,6 +137,7 @@ SUITE(traft_rules)
     tcase_set_tags(tcase, ALONE);
     tcase_add_loop_test(tcase, a_script_fails_without_the_rule, 0, ROWS);
     tcase_add_test(tcase, every_rule_has_a_script);
+    tcase_add_test(tcase, rules_need_not_let_anything_override);
     suite_add_tcase(suite, tcase);
     return suite;
 }

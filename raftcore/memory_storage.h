@@ -53,7 +53,8 @@ enum rc_error rc_memory_storage_apply_snapshot(struct rc_memory_storage *ms,
 
 /* Keep a snapshot of the application's state at index, an applied entry.
  * Compacts nothing.
- * cs        the members then; NULL: as in the snapshot before
+ * cs        the members then; NULL: as in the snapshot before, so the first
+ *           snapshot must name them, or a restart finds no members
  * data      the state; shared
  * snapshot  unless NULL, set to a reference that the caller drops
  * RC_SNAP_OUT_OF_DATE: the one here is as new. */

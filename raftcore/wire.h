@@ -19,7 +19,7 @@ struct rc_bytes rc_wire_encode_conf_state(const struct rc_conf_state *cs);
 
 /* On RC_OK the result is the caller's to release. RC_MALFORMED, RC_NO_MEMORY:
  * there is none. Types are what the bytes say, known or not: rc_rawnode_step()
- * rejects unknown ones. */
+ * rejects unknown ones. Release an entry by rc_payload_drop(entry.data). */
 enum rc_error rc_wire_decode_message(struct rc_bytes bytes,
                                      struct rc_message *m);
 enum rc_error rc_wire_decode_entry(struct rc_bytes bytes,

@@ -1,5 +1,5 @@
 /* traft.h - a node of a replicated log that commits and applies out of order.
- * Layer: traft; what a program includes. docs/traft.md has the protocol.
+ * Layer: traft; what a program includes. traft/README.md has the protocol.
  *
  * Raft with three changes. A record is committed when a quorum has it, whatever
  * is missing before it, and applied when those are applied that it interferes

@@ -33,7 +33,8 @@ struct bytes tr_wire_encode_saved(const struct tr_saved *saved, int64_t id);
 /* A saved state may be written in parts: first one with all records that there
  * are and the snapshot, then one with the records of each change, at last a
  * saved state without records and snapshot. The bytes of all, one behind the
- * other, decode to the whole. Begin anew when a change brings a snapshot. */
+ * other, decode to the whole. The closing state must occur only once, so each
+ * change replaces it. Begin anew when a change brings a snapshot. */
 struct bytes tr_wire_encode_part(const struct tr_records *records,
                                  const struct tr_snapshot *snapshot);
 

@@ -10,7 +10,7 @@
  * the way of a message. */
 #define CALM_AFTER (400 * SIM_MS)
 
-void calm_note_step(struct lab *lab, const char *name,
+void calm_note_step(struct lab *lab, const struct step_type *type,
                     const struct step_arg *args)
 {
     lab->last_step = sim_now();
@@ -19,7 +19,6 @@ void calm_note_step(struct lab *lab, const char *name,
     }
 
     /* The second sentence of such a step is the one that takes it back. */
-    const struct step_type *type = step_type_of(name);
     lab->was_hindered =
         (type->traits & (SLOWS | HINDERS)) && !(type->traits & IS_FOLLOWED) &&
         !(type->otherwise && args[type->argument].value == type->value);

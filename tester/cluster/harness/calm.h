@@ -7,11 +7,12 @@
 
 struct lab;
 struct step_arg;
+struct step_type;
 
 /* Note a step of the test. If steps.def says that it slows a server or hinders
  * a link, the run is never calm again, unless the step is marked as followed.
  */
-void calm_note_step(struct lab *lab, const char *name,
+void calm_note_step(struct lab *lab, const struct step_type *type,
                     const struct step_arg *args);
 
 /* Is each server of the lab up and connected to each other, without delays,

@@ -162,11 +162,10 @@ static void note_own(struct fault_steps *steps, struct fault_step *step)
     *last = own;
 }
 
-void faults_note_step(struct lab *lab, const char *name, int server,
+void faults_note_step(struct lab *lab, const struct step_type *type, int server,
                       const struct step_arg *args)
 {
     struct lab_faults *faults = &lab->faults;
-    const struct step_type *type = step_type_of(name);
     if (types[type->kind].class == 0 || sim_is_real()) {
         return;
     }
@@ -196,10 +195,12 @@ void faults_note_step(struct lab *lab, const char *name, int server,
 void faults_note_initial(struct lab *lab)
 {
     if (!labrpc_is_reliable(lab->net)) {
-        faults_note_step(lab, "set_reliable", -1, ARGS(NUMBER("yes", false)));
+        faults_note_step(lab, step_type_of("set_reliable"), -1,
+                         ARGS(NUMBER("yes", false)));
     }
     if (lab->stalling) {
-        faults_note_step(lab, "set_long_stalls", -1, ARGS(NUMBER("yes", true)));
+        faults_note_step(lab, step_type_of("set_long_stalls"), -1,
+                         ARGS(NUMBER("yes", true)));
     }
 }
 

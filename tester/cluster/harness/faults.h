@@ -12,6 +12,7 @@
 
 struct lab;
 struct step_arg;
+struct step_type;
 
 enum fault_class {
     FAULTS_PLANNED = 1,   /* crashes and pauses that have yet to happen */
@@ -65,7 +66,7 @@ struct lab_faults {
 void faults_note_initial(struct lab *lab);
 
 /* Between sim_enter() and sim_leave(); also on real threads. */
-void faults_note_step(struct lab *lab, const char *name, int server,
+void faults_note_step(struct lab *lab, const struct step_type *type, int server,
                       const struct step_arg *args);
 
 #endif

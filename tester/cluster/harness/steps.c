@@ -220,11 +220,10 @@ static bool is_news(struct steps *steps, enum step_kind kind, int server,
     }
 }
 
-void steps_note(struct steps *steps, int servers, const char *name, int server,
-                int64_t argument)
+void steps_note(struct steps *steps, int servers, const struct step_type *type,
+                int server, int64_t argument)
 {
     uint64_t side = (uint64_t)argument; /* of a partition */
-    const struct step_type *type = step_type_of(name);
     enum step_kind kind = type->kind;
     bool splits = kind == STEP_PARTITION && side != 0 &&
                   __builtin_popcountll(side) < servers;

@@ -77,8 +77,8 @@ struct steps {
  * argument, in a cluster of this many servers. What the test does to a server
  * in one go counts once: a crash, a start and a connection are a restart. What
  * changes nothing does not count. */
-void steps_note(struct steps *steps, int servers, const char *name, int server,
-                int64_t argument);
+void steps_note(struct steps *steps, int servers, const struct step_type *type,
+                int server, int64_t argument);
 
 /* By server. Only a positive number is the gid of a group with shards. */
 struct gids {

@@ -19,7 +19,7 @@ static char text[512];
 
 static void step(const char *name, int server)
 {
-    steps_note(&steps, SERVERS, name, server, 2);
+    steps_note(&steps, SERVERS, step_type_of(name), server, 2);
 }
 
 static void expect_steps(const char *wanted)
@@ -53,21 +53,21 @@ START_TEST(servers_with_the_same_fate_are_named_together)
         step("crash", i);
     }
     expect_steps("crashed all servers at 0.000 s");
-    steps_note(&steps, SERVERS, "partition", -1, 5);
+    steps_note(&steps, SERVERS, step_type_of("partition"), -1, 5);
     expect_steps("crashed server 1 at 0.000 s, then separated servers 0, 2 "
                  "from the others at 0.000 s");
-    steps_note(&steps, SERVERS, "connect_all", -1, 0);
+    steps_note(&steps, SERVERS, step_type_of("connect_all"), -1, 0);
     expect_steps("connected all servers at 0.000 s");
 }
 END_TEST
 
 START_TEST(a_network_that_is_whole_is_not_connected_again)
 {
-    steps_note(&steps, SERVERS, "connect_all", -1, 0);
-    steps_note(&steps, SERVERS, "partition", -1, 7);
+    steps_note(&steps, SERVERS, step_type_of("connect_all"), -1, 0);
+    steps_note(&steps, SERVERS, step_type_of("partition"), -1, 7);
     expect_steps("");
-    steps_note(&steps, SERVERS, "partition", -1, 1);
-    steps_note(&steps, SERVERS, "partition", -1, 0);
+    steps_note(&steps, SERVERS, step_type_of("partition"), -1, 1);
+    steps_note(&steps, SERVERS, step_type_of("partition"), -1, 0);
     expect_steps("connected all servers at 0.000 s");
 }
 END_TEST

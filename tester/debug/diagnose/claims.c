@@ -35,8 +35,10 @@ make(const struct witness *w, struct claim *made, int server,
      const struct passage *answered, const char *format, va_list arguments)
 {
     const struct seen *seen = &w->servers[server];
-    *made = (struct claim){
-        .at = w->now, .server = server, .moment = moment_now(w, server)};
+    *made = (struct claim){.check = format,
+                           .at = w->now,
+                           .server = server,
+                           .moment = moment_now(w, server)};
     vsnprintf(made->text, CLAIM_BYTES, format, arguments);
     if (answered && seen->saves > answered->saves_before &&
         is_alone(w, answered)) {
@@ -59,28 +61,31 @@ void claim(const struct witness *w, struct claim *claim, int server,
     va_end(arguments);
 }
 
-void lapse(struct witness *w, int server, const struct passage *answered,
-           const char *format, ...)
+struct claim *lapse(struct witness *w, int server,
+                    const struct passage *answered, struct risk risk,
+                    const char *format, ...)
 {
+    struct claim made;
     va_list arguments;
     va_start(arguments, format);
-    if (!is_made(&w->lapse)) {
-        make(w, &w->lapse, server, answered, format, arguments);
-    }
+    make(w, &made, server, answered, format, arguments);
     va_end(arguments);
+
+    return lapses_add(w, &made, risk);
 }
 
 void lapse_in(struct witness *w, int server, const char *function,
-              const char *format, ...)
+              struct risk risk, const char *format, ...)
 {
+    struct claim made;
     va_list arguments;
     va_start(arguments, format);
-    if (!is_made(&w->lapse)) {
-        make(w, &w->lapse, server, NULL, format, arguments);
-        w->lapse.site.frame_count = 0;
-        snprintf(w->lapse.handler, METHOD_BYTES, "%s", function);
-    }
+    make(w, &made, server, NULL, format, arguments);
     va_end(arguments);
+
+    made.site.frame_count = 0;
+    snprintf(made.handler, METHOD_BYTES, "%s", function);
+    lapses_add(w, &made, risk);
 }
 
 struct sighting sight(const struct witness *w, int server, uint64_t number)
@@ -104,10 +109,10 @@ void note_sightings(struct witness *w, const struct lab_state_report *report)
     }
 }
 
-void move_lapse(struct witness *w, const struct sighting *to)
+void move_lapse(struct claim *made, const struct sighting *to)
 {
-    w->lapse.site = to->site;
-    w->lapse.moment = to->moment;
+    made->site = to->site;
+    made->moment = to->moment;
 }
 
 struct server_names place_of(const struct witness *w, uint64_t servers)

@@ -104,46 +104,48 @@ void commits_returned(struct witness *w, const struct passage *p,
              answer.says_more ? w->servers[p->to].may_commit : 0);
 }
 
-static void blame_leader(struct witness *w, int server, uint64_t index)
+static struct claim *blame_leader(struct witness *w, int server, uint64_t index)
 {
     const struct seen *seen = &w->servers[server];
     int count = group_of(w, server)->count;
     uint64_t confirmed = held_by(w, server, count / 2 + 1);
     if (confirmed >= index) {
-        lapse(w, server, NULL,
-              "the leader of term %" PRIu64 ", server %d, committed index "
-              "%" PRIu64 " before a majority had acknowledged an entry of its "
-              "own term",
-              seen->led, server, index);
-    } else {
-        lapse(w, server, NULL,
-              "the leader of term %" PRIu64
-              ", server %d, committed index %" PRIu64
-              ", but only %d of the %d other servers had acknowledged it in "
-              "that term",
-              seen->led, server, index,
-              __builtin_popcountll(holders(w, server, index)), count - 1);
+        return lapse(
+            w, server, NULL, to_commit(seen->may_commit + 1, index),
+            "the leader of term %" PRIu64 ", server %d, committed index "
+            "%" PRIu64 " before a majority had acknowledged an entry of its "
+            "own term",
+            seen->led, server, index);
     }
+    return lapse(w, server, NULL, to_commit(seen->may_commit + 1, index),
+                 "the leader of term %" PRIu64
+                 ", server %d, committed index %" PRIu64
+                 ", but only %d of the %d other servers had acknowledged it in "
+                 "that term",
+                 seen->led, server, index,
+                 __builtin_popcountll(holders(w, server, index)), count - 1);
 }
 
-static void blame_follower(struct witness *w, int server, uint64_t index)
+static struct claim *blame_follower(struct witness *w, int server,
+                                    uint64_t index)
 {
     const struct seen *seen = &w->servers[server];
     const struct passage *input = &seen->input;
     if (input->call != 0 && seen->input_kind == GOT_CALL && input->mismatched &&
         seen->handlers > 0) {
-        lapse(w, server, NULL,
-              "server %d committed index %" PRIu64
-              " while handling an %s whose previous entry (index %" PRIu64
-              ", term %" PRIu64 ") it did not have",
-              server, index, input->method, input->request.index,
-              input->request.index_term);
-    } else {
-        lapse(w, server, NULL,
-              "server %d committed index %" PRIu64 ", but the messages that it "
-              "had received allowed at most index %" PRIu64,
-              server, index, seen->may_commit);
+        return lapse(
+            w, server, NULL, to_commit(seen->may_commit + 1, index),
+            "server %d committed index %" PRIu64
+            " while handling an %s whose previous entry (index %" PRIu64
+            ", term %" PRIu64 ") it did not have",
+            server, index, input->method, input->request.index,
+            input->request.index_term);
     }
+    return lapse(w, server, NULL, to_commit(seen->may_commit + 1, index),
+                 "server %d committed index %" PRIu64
+                 ", but the messages that it "
+                 "had received allowed at most index %" PRIu64,
+                 server, index, seen->may_commit);
 }
 
 /* A leader may count itself only for what it has saved. */
@@ -155,7 +157,7 @@ static void check_own_copy(struct witness *w, int server, uint64_t index)
         w->indexes != DIFFERS && index > disk_last(&seen->disk) && others > 0 &&
         (seen->disk.base == 0 || w->base_agrees) &&
         2 * others <= group_of(w, server)->count) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_commit(disk_last(&seen->disk) + 1, index),
               "the leader, server %d, counted itself in the majority for index "
               "%" PRIu64 ", although its saved log ended at index %" PRIu64,
               server, index, disk_last(&seen->disk));
@@ -168,10 +170,12 @@ static bool knows_commits(const struct witness *w, int server)
            !w->lab->test->fixed_leader;
 }
 
-static void move_to_report(struct witness *w, int server, uint64_t index)
+static void move_to_report(const struct witness *w, struct claim *made,
+                           uint64_t index)
 {
-    if (w->servers[server].overreach.number >= index) {
-        move_lapse(w, &w->servers[server].overreach);
+    const struct sighting *overreach = &w->servers[made->server].overreach;
+    if (overreach->number >= index) {
+        move_lapse(made, overreach);
     }
 }
 
@@ -183,9 +187,10 @@ void commits_see(struct witness *w, int server, uint64_t index)
     }
     if (index <= seen->may_commit) {
         check_own_copy(w, server, index);
-    } else if (!is_made(&w->lapse)) {
-        (leads(seen) ? blame_leader : blame_follower)(w, server, index);
-        move_to_report(w, server, index);
+    } else if (leads(seen)) {
+        move_to_report(w, blame_leader(w, server, index), index);
+    } else {
+        move_to_report(w, blame_follower(w, server, index), index);
     }
 }
 
@@ -205,13 +210,14 @@ void commits_see_delivery(struct witness *w, int server, uint64_t index)
 {
     const struct seen *seen = &w->servers[server];
     if (knows_commits(w, server) && index > seen->may_commit &&
-        !is_made(&w->lapse) &&
+
         (seen->reported ? index > seen->report.commit_index : !leads(seen))) {
-        lapse(w, server, NULL,
-              "server %d put index %" PRIu64 " on its apply channel, but the "
-              "messages that it had received allowed at most index %" PRIu64,
-              server, index, seen->may_commit);
-        move_to_report(w, server, index);
+        struct claim *made = lapse(
+            w, server, NULL, to_commit(seen->may_commit + 1, index),
+            "server %d put index %" PRIu64 " on its apply channel, but the "
+            "messages that it had received allowed at most index %" PRIu64,
+            server, index, seen->may_commit);
+        move_to_report(w, made, index);
     }
     commits_see(w, server, index);
 }

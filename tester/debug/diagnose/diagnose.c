@@ -25,28 +25,14 @@ static struct witness *witness_new(int servers, bool with_sites)
 
 /* ---- The step -----------------------------------------------------------*/
 
-static const struct claim *earlier(const struct claim *a, const struct claim *b)
-{
-    return !b || !is_made(b) ? a : !a || b->at < a->at ? b : a;
-}
-
 /* An acknowledgement before its save is forbidden once the lab asks for saves.
  * A snapshot may still be on its way to the disk when a run is stopped. */
-static const struct claim *first_unsaved(const struct witness *w,
-                                         enum symptom symptom)
+static void add_open_debts(struct witness *w)
 {
-    const struct claim *first = NULL;
-    if (!must_save(w)) {
-        return NULL;
+    for (int i = 0; i < w->count && must_save(w); i++) {
+        debt_is_lapse(w, i, OWES_ENTRY);
+        debt_is_lapse(w, i, OWES_SNAPSHOT);
     }
-    if (symptom == UNSAVED || symptom == FALSE_LEADER) {
-        first = earlier(first, &w->first_debt);
-    }
-    for (int i = 0; i < w->count; i++) {
-        first = earlier(first, &w->servers[i].debts[OWES_ENTRY].claim);
-        first = earlier(first, &w->servers[i].debts[OWES_SNAPSHOT].claim);
-    }
-    return first;
 }
 
 /* A step that is forbidden only by the rule that has just been broken. */
@@ -72,8 +58,19 @@ static const struct claim *last_step(const struct witness *w,
                                                                      : NULL;
 }
 
-static void take_step(struct diagnosed *found, const struct claim *step)
+static void take_blame(struct diagnosed *found, struct blame blame)
 {
+    const struct claim *step = blame.mistake;
+    found->findings.step[0] = found->other_step[0] = '\0';
+    found->moment.at = 0;
+    if (blame.other) {
+        text_put(&TEXT_IN(found->other_step), "at %.3f s %s",
+                 seconds(blame.other->at), blame.other->text);
+    }
+    if (!step) {
+        return;
+    }
+
     found->at = step->at;
     found->moment = step->moment;
     snprintf(found->handler, sizeof(found->handler), "%s",
@@ -257,24 +254,32 @@ static sim_ns stuck_since(const struct witness *w, const struct ledger *ledger,
 }
 
 static void conclude(struct witness *w, const struct ledger *ledger,
-                     enum symptom symptom, struct verdict *verdict)
+                     struct inquiry inquiry, struct verdict *verdict)
 {
+    enum symptom symptom = inquiry.symptom;
     struct diagnosed *found = &verdict->diagnosed;
     struct sim_site site = {.frame_count = 0};
-    const struct claim *step =
-        earlier(earlier(NULL, &w->lapse), first_unsaved(w, symptom));
-    step = step ? step : last_step(w, symptom);
+
+    add_open_debts(w);
+    struct blame blame = lapses_blame(w, inquiry.broken);
+    if (!blame.mistake) {
+        blame.mistake = lapses_unless_misled(w, last_step(w, symptom));
+    }
+    const struct claim *step = blame.mistake;
+    take_blame(found, blame);
+
     found->stuck_since = stuck_since(w, ledger, symptom);
     script_tell(step, found->script, sizeof(found->script));
     if (step) {
-        take_step(found, step);
+
         found->findings.saves_on_time =
-            !is_made(&w->first_debt) && w->format.type && knows(w, OF_SAVES);
+            !w->has_owed && w->format.type && knows(w, OF_SAVES);
         site = w->with_sites ? site_of(w, step) : site;
     } else {
         struct text hints = TEXT_IN(found->hints);
         put_seen(w, ledger, symptom, found, &site);
         put_unread_topics(w, found);
+        found->findings.is_checked &= !blame.other;
         for (const struct claim *at = w->hints; at < w->hints + HINTS; at++) {
             if (is_made(at)) {
                 text_put(&hints, "at %.3f s %s\n", seconds(at->at), at->text);
@@ -294,7 +299,7 @@ static void conclude(struct witness *w, const struct ledger *ledger,
 
 struct noting {
     const struct witness *w;
-    int crashed;
+    struct inquiry inquiry;
 };
 
 /* Add the last message that reached a server, which must have had one. */
@@ -320,9 +325,9 @@ static void take_notes(void *context, const struct event *event)
     const struct noting *noting = context;
     const struct witness *w = noting->w;
     struct diagnosed *found = &w->lab->verdict->diagnosed;
-    int crashed = noting->crashed;
-    if (is_made(&w->lapse) && found->findings.step[0] == '\0') {
-        take_step(found, &w->lapse);
+    int crashed = noting->inquiry.crashed;
+    if (w->now + SIM_SECOND >= noting->inquiry.end) {
+        take_blame(found, lapses_blame(w, noting->inquiry.broken));
     }
     if (crashed >= 0 && crashed < w->count && event->kind != EVENT_LOG) {
         const struct seen *seen = &w->servers[crashed];
@@ -341,7 +346,7 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
 {
     static struct noting noting;
     struct witness *w = witness_new(test->servers, inquiry.with_sites);
-    noting = (struct noting){w, inquiry.crashed};
+    noting = (struct noting){w, inquiry};
     observe(witness_hear, w);
     const struct ledger *ledger = ledger_open(w);
     w->guess = inquiry.guess;
@@ -358,8 +363,7 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
     script_follow(w);
     lab_test_run(test, run, verdict);
     verdict->run.site_count = 0;
-    verdict->diagnosed.findings.step[0] = '\0';
-    verdict->diagnosed.moment.at = 0;
+    take_blame(&verdict->diagnosed, (struct blame){NULL, NULL});
     verdict->diagnosed.is_complete = true;
     if (w->lab && !test->unordered) {
         int last = verdict->run.server;
@@ -371,6 +375,6 @@ void diagnose_run(const struct lab_test *test, const struct lab_run *run,
             saves_see_restart(w, last);
         }
         raise_to(&w->now, verdict->run.now);
-        conclude(w, ledger, inquiry.symptom, verdict);
+        conclude(w, ledger, inquiry, verdict);
     }
 }

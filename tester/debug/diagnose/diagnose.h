@@ -8,7 +8,8 @@
  *
  *     witness.h      what was seen; witness.c follows the events
  *     votes.c, appends.c, commits.c, applies.c, saves.c, senders.c, calls.c
- *                    the first step that Figure 2 forbids
+ *                    the steps that Figure 2 forbids
+ *     lapses.h       which of these concerns the failure
  *     holdings.c     what messages show of a log that is not saved
  *     traffic.c      who called whom; stall.c has what else did not happen
  *     turning.c      the moment at which progress stopped
@@ -25,6 +26,7 @@
 #include "tester/run/report/rules.h"
 
 struct inquiry {
+    const struct rule *broken; /* NULL: the run has not failed */
     enum symptom symptom;
     bool with_sites;
     int crashed; /* the server whose code ends the run; -1: none */

@@ -50,8 +50,10 @@ static void take_findings(struct second_run *second,
     const struct diagnosed *found = &verdict->diagnosed;
     struct diagnosis *diagnosis = second->diagnosis;
     diagnosis->findings = found->findings;
+    /* A bad access will replace it, since that may have caused any step. */
+    text_put(&TEXT_IN(diagnosis->findings.also_found), "%s", found->other_step);
     /* Only this process writes these. */
-    diagnosis->findings.place[0] = diagnosis->findings.also_found[0] = '\0';
+    diagnosis->findings.place[0] = '\0';
     diagnosis->findings.comes_first = diagnosis->findings.is_erratic = false;
     diagnosis->at = found->at;
     diagnosis->moment = found->moment;
@@ -125,12 +127,15 @@ static void try_guess(const struct second_run *first, struct runner_job job)
 static void find_step(struct diagnosis *diagnosis, struct runner_job job,
                       const struct ending *ending, bool with_place)
 {
-    enum symptom symptom = rule_of(ending->kind, ending->rule)->symptom;
+    const struct rule *broken = verdict_passed(ending->kind)
+                                    ? NULL
+                                    : rule_of(ending->kind, ending->rule);
+    enum symptom symptom = broken ? broken->symptom : WRONG_RESULT;
     struct second_run second = {
         .diagnosis = diagnosis,
         .ending = ending,
-        .inquiry = {.symptom =
-                        verdict_passed(ending->kind) ? WRONG_RESULT : symptom,
+        .inquiry = {.broken = broken,
+                    .symptom = symptom,
                     .with_sites = with_place || symptom == LEAKING,
                     .crashed =
                         ending->kind == VERDICT_CRASH ? ending->server : -1,
@@ -234,8 +239,8 @@ static void diagnose(struct diagnosis *diagnosis, struct runner_job job,
         add_unread(findings, "memory accesses, because the run is too long");
     } else if (options.scope == DIAGNOSE_KNOWN_CAUSE) {
         add_unread(findings,
-                   "memory accesses, because earlier tests failed for the same "
-                   "reason; replay this run to check them");
+                   "memory accesses, because earlier tests failed in the same "
+                   "way; replay this run to check them");
     } else {
         find_bad_memory(diagnosis, job, ending, options);
     }

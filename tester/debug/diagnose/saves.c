@@ -41,6 +41,37 @@ struct claim *debt_of(struct witness *w, int server, enum debt debt,
     return &seen->debts[debt].claim;
 }
 
+static struct risk risk_of(const struct seen *seen, enum debt debt)
+{
+    uint64_t term = seen->debts[debt].term, index = seen->debts[debt].index;
+    if (debt == OWES_VOTE) {
+        return index == 0 ? to_election(term) : to_terms_from(term);
+    }
+    return debt == OWES_ENTRY ? to_commit(disk_last(&seen->disk), SO_FAR)
+                              : to_entries_from(seen->saved_snapshot);
+}
+
+void debt_is_made(struct witness *w, int server, enum debt debt)
+{
+    const struct seen *seen = &w->servers[server];
+    w->has_owed = true;
+    if (must_save(w)) {
+        lapses_add_unsaved(w, &seen->debts[debt].claim, risk_of(seen, debt));
+    }
+}
+
+void debt_is_lapse(struct witness *w, int server, enum debt debt)
+{
+    const struct seen *seen = &w->servers[server];
+    struct risk risk = risk_of(seen, debt);
+
+    /* A server that has lost an acknowledged entry may never get it again. */
+    risk.kind = debt == OWES_ENTRY ? RISKS_ENTRIES : risk.kind;
+    if (is_made(&seen->debts[debt].claim)) {
+        lapses_add(w, &seen->debts[debt].claim, risk);
+    }
+}
+
 /* A vote with an index is owed only as a later term. A Raft may keep entries
  * that its snapshot covers. */
 static bool is_paid(const struct seen *seen, enum debt debt)
@@ -69,11 +100,8 @@ void saves_see_crash(struct witness *w, int server)
 {
     struct seen *seen = &w->servers[server];
     for (int debt = 0; debt < DEBTS; debt++) {
-        struct claim *owed = &seen->debts[debt].claim;
-        if (is_made(owed) && !is_made(&w->lapse)) {
-            w->lapse = *owed;
-        }
-        owed->text[0] = '\0';
+        debt_is_lapse(w, server, (enum debt)debt);
+        seen->debts[debt].claim.text[0] = '\0';
     }
     seen->holds.sure = (struct position){0, 0};
 }
@@ -109,7 +137,7 @@ static void check_term(struct witness *w, int server, const struct disk *was)
 {
     const struct disk *is = &w->servers[server].disk;
     if (is->term < was->term) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_terms_from(is->term),
               "server %d lowered its saved term from %" PRIu64 " to %" PRIu64,
               server, was->term, is->term);
     }
@@ -120,12 +148,12 @@ static void check_base(struct witness *w, int server, const struct disk *was)
     const struct disk *is = &w->servers[server].disk;
     uint64_t term = slot_of(w, server, is->base)->term;
     if (is->base < was->base) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_entries_from(is->base),
               "server %d moved the start of its saved log back from index "
               "%" PRIu64 " to index %" PRIu64,
               server, was->base, is->base);
     } else if (is->has_base_term && term != 0 && is->base_term != term) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_entries_from(is->base),
               "server %d saved term %" PRIu64 " for snapshot index %" PRIu64
               ", which has term %" PRIu64,
               server, is->base_term, is->base, term);
@@ -181,7 +209,7 @@ static void check_log(struct witness *w, int server, const struct disk *was)
     }
     const char *reason = old ? reason_to_keep(w, server, index, *old) : NULL;
     if (reason) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_entries_from(index),
               "server %d %s the entry at index %" PRIu64 ", which %s", server,
               new ? "replaced" : "removed", index, reason);
     }
@@ -202,7 +230,7 @@ static void check_leftovers(struct witness *w, int server,
             !term_at(was, index - 1, &before_was) || before_was == before) {
             continue;
         }
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_entries_from(index),
               "server %d replaced its conflicting entry at index %" PRIu64
               "%s, but kept the entries after it",
               server, index - 1, index - 1 == is->base ? " by a snapshot" : "");
@@ -255,21 +283,21 @@ static void check_trimming(struct witness *w, int server,
                      seen->handlers == 0 &&
                      seen->pending[CALLS_SNAPSHOT].arrivals == seen->arrivals);
     if (is->base > was->base && is->base > index + !is_exact) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_entries_from(index),
               "server %d trimmed its log up to index %" PRIu64
               ", but raft_snapshot() was called for index %" PRIu64,
               server, is->base, index);
     } else if (is->base == index && index > was->base && was->count > 0 &&
                is->count >= was->count && seen->starting == 0 &&
                seen->started <= disk_last(was) && seen->handlers == 0) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_entries_from(index),
               "server %d moved the start of its log in raft_snapshot() for "
               "index %" PRIu64 ", but kept its length, so it now ends at index "
               "%" PRIu64 " instead of %" PRIu64,
               server, index, disk_last(is), disk_last(was));
     } else if (is->base == was->base && is->base < index &&
                index + is->count == disk_last(was)) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_entries_from(index),
               "server %d trimmed its log in raft_snapshot() for index "
               "%" PRIu64 ", but saved %" PRIu64
               " as the last index of the snapshot",
@@ -292,7 +320,7 @@ static void check_shift(struct witness *w, int server, const struct disk *was)
             return;
         }
     }
-    lapse(w, server, NULL,
+    lapse(w, server, NULL, to_entries_from(was->base + 1),
           "server %d saved %" PRIu64 " as the last index of its snapshot "
           "without saving a new snapshot or trimming its log",
           server, is->base);
@@ -302,7 +330,7 @@ static void check_size(struct witness *w, int server, struct bytes state)
 {
     uint64_t term = w->servers[server].term;
     if (state.size == 0 && term > 0 && must_save(w)) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_terms_from(0),
               "server %d passed 0 bytes to the persister as its state in "
               "term %" PRIu64,
               server, term);
@@ -420,7 +448,7 @@ void saves_see_report(struct witness *w, int server,
         w->indexes == AGREES && was.last_index == disk_last(log) &&
         seen->report.last_index < was.last_index &&
         seen->report.term == was.term) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_entries_from(seen->report.last_index + 1),
               "server %d cut its log from index %" PRIu64 " back to index "
               "%" PRIu64 " %s the leader of term %" PRIu64,
               server, was.last_index, seen->report.last_index,
@@ -435,7 +463,7 @@ void saves_see_term(struct witness *w, int server, uint64_t term)
 {
     const struct seen *seen = &w->servers[server];
     if (seen->restarted && seen->disk.readable && term < seen->disk.term) {
-        lapse_in(w, server, "raft_make",
+        lapse_in(w, server, "raft_make", to_terms_from(term),
                  "server %d was in term %" PRIu64
                  " after a restart, but it had saved term %" PRIu64,
                  server, term, seen->disk.term);
@@ -456,7 +484,7 @@ void saves_see_restart(struct witness *w, int server)
     if (log && seen->handlers == 0 && w->reports_log && w->indexes == AGREES &&
         seen->report.last_index != disk_last(log)) {
         lapse_in(
-            w, server, "raft_make",
+            w, server, "raft_make", to_entries_from(log->base),
             "server %d reported last index %" PRIu64
             " after a restart, but it had saved a log up to index %" PRIu64,
             server, seen->report.last_index, disk_last(log));

@@ -60,9 +60,7 @@ static void check_saved(struct witness *w, int server, uint64_t term,
               " without having saved %s",
               server, term, unsaved);
     }
-    if (!is_made(&w->first_debt)) {
-        w->first_debt = *debt;
-    }
+    debt_is_made(w, server, OWES_VOTE);
 }
 
 /* p: the request that it has granted; NULL: it is a candidate itself. */
@@ -72,13 +70,13 @@ static void cast(struct witness *w, int server, uint64_t term, int candidate,
     struct vote *vote = &w->servers[server].votes[term % TERMS_KEPT];
     if (term > 0 && vote->term == term && vote->candidate != candidate) {
         if (vote->candidate == server || candidate == server) {
-            lapse(w, server, p,
+            lapse(w, server, p, to_election(term),
                   "server %d both asked for votes and voted for server %d in "
                   "term %" PRIu64,
                   server, candidate == server ? vote->candidate : candidate,
                   term);
         } else {
-            lapse(w, server, p,
+            lapse(w, server, p, to_election(term),
                   "server %d voted for server %d and then for server %d in "
                   "term %" PRIu64,
                   server, vote->candidate, candidate, term);
@@ -146,13 +144,13 @@ void votes_answered(struct witness *w, const struct passage *p,
         return;
     }
     if (request->term < p->term_before) {
-        lapse(w, p->to, p,
+        lapse(w, p->to, p, to_election(request->term),
               "server %d granted server %d a vote for term %" PRIu64
               " after it had reached term %" PRIu64,
               p->to, p->from, request->term, p->term_before);
     } else if (p->log_newer && has_newer_log(w, p)) {
         struct position own = latest_entry(w, p->to);
-        lapse(w, p->to, p,
+        lapse(w, p->to, p, of_stale_leader(request->term),
               "server %d voted for server %d in term %" PRIu64
               ", although its own log (index %" PRIu64 ", term %" PRIu64
               ") was more up to date than the request (index %" PRIu64
@@ -189,14 +187,14 @@ static void check_request(struct witness *w, const struct passage *p)
                 seen->log_changed < request->term && must_save(w)
             ? request->index != own.index || request->index_term != own.term
             : is_newer(own, request)) {
-        lapse(w, p->from, NULL,
+        lapse(w, p->from, NULL, to_terms_from(request->term),
               "server %d asked for votes with last index %" PRIu64
               " and last term %" PRIu64 ", but its log had reached index "
               "%" PRIu64 " with term %" PRIu64,
               p->from, request->index, request->index_term, own.index,
               own.term);
     } else if (request->index_term >= request->term) {
-        lapse(w, p->from, NULL,
+        lapse(w, p->from, NULL, to_terms_from(request->term),
               "server %d asked for votes in term %" PRIu64
               " with last log term %" PRIu64
               ", but a candidate's entries are all from earlier terms",
@@ -272,7 +270,7 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
     if (term == seen->led && term > 0 && !seen->has_led &&
         term >= seen->disk.term && needs_votes && must_save(w) &&
         !seen->has_asked) {
-        lapse(w, server, NULL,
+        lapse(w, server, NULL, to_terms_from(term),
               "server %d resumed as the leader of term %" PRIu64
               " after a restart",
               server, term);
@@ -286,23 +284,28 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
     seen->started = 0;
     seen->elected_with = seen->report.commit_index;
     history_of(w, server)->leaders++;
-    if (term <= seen->won || !needs_votes || is_made(&w->lapse)) {
+
+    bool is_elected = term <= seen->won || !needs_votes;
+    struct reign *reign = &history_of(w, server)->reigns[term % TERMS_KEPT];
+    *reign = (struct reign){term, reign->term == term || !is_elected};
+    if (is_elected) {
         return;
     }
     int votes = term == seen->stood ? __builtin_popcountll(seen->voters) : 0;
     int others = group_of(w, server)->count - 1;
     if (function) {
-        lapse_in(w, server, function,
+        lapse_in(w, server, function, to_election(term),
                  "%s() said that server %d was the leader of term %" PRIu64
                  ", but it had votes from %d of the %d other servers",
                  function, server, term, votes, others);
     } else {
-        lapse(w, server, NULL,
-              "server %d acted as the leader of term %" PRIu64
-              " with votes from %d of the %d other servers",
-              server, term, votes, others);
+        struct claim *made =
+            lapse(w, server, NULL, to_election(term),
+                  "server %d acted as the leader of term %" PRIu64
+                  " with votes from %d of the %d other servers",
+                  server, term, votes, others);
         if (seen->election.number == term) {
-            move_lapse(w, &seen->election);
+            move_lapse(made, &seen->election);
         }
     }
 }

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
+#include "tester/debug/diagnose/lapses.h"
 #include "tester/debug/view/reading.h"
 #include "tester/util/server_names.h"
 
@@ -25,6 +26,7 @@ enum {
 /* A statement about one event. */
 struct claim {
     char text[CLAIM_BYTES]; /* "": none */
+    const char *check;      /* its format, which identifies the kind of claim */
     sim_ns at;
     int server;
     struct moment moment;       /* at which its place was reached */
@@ -194,12 +196,13 @@ struct slot {
                                term 0: not known */
     bool is_started;
     uint64_t started_in; /* the term that raft_start() returned with it */
-    uint64_t command;    /* for which raft_start() last returned it, */
-    int starter;         /* on this server */
-    uint32_t size;       /* of that command */
-    uint64_t sent_in;    /* the last leader to mention it had this term, */
-    struct logged sent;  /* and this entry, */
-    bool was_carried;    /* whose command is known */
+    uint64_t first_started_in;
+    uint64_t command;   /* for which raft_start() last returned it, */
+    int starter;        /* on this server */
+    uint32_t size;      /* of that command */
+    uint64_t sent_in;   /* the last leader to mention it had this term, */
+    struct logged sent; /* and this entry, */
+    bool was_carried;   /* whose command is known */
 };
 
 struct history {
@@ -207,6 +210,10 @@ struct history {
     uint64_t candidacies, majorities, leaders;
     uint64_t highest_term;               /* that any server has shown */
     struct position carried[TERMS_KEPT]; /* by term: the highest in a request */
+    struct reign {
+        uint64_t term;
+        bool is_unlawful; /* it had two leaders, or one without a majority */
+    } reigns[TERMS_KEPT];
     struct slot *slots;
     size_t slot_count;
 };
@@ -246,8 +253,7 @@ struct witness {
         struct logged entry;
     } probe; /* the last command that a leader took */
 
-    struct claim lapse;      /* the first step against Figure 2 */
-    struct claim first_debt; /* even if it was paid later */
+    bool has_owed; /* a reply has preceded its save */
     /* The last steps of their kinds. Each is named only for the rule that it
      * breaks, because some labs allow it: */
     struct claim garbled;   /* a save that could no longer be read */
@@ -359,22 +365,22 @@ SAYS(5)
 void claim(const struct witness *w, struct claim *claim, int server,
            const struct passage *answered, const char *format, ...);
 
-/* The same for the run's lapse, unless it has one. */
-SAYS(4)
-void lapse(struct witness *w, int server, const struct passage *answered,
-           const char *format, ...);
+/* The same for a step against Figure 2. Returns it as lapses_add() does. */
+SAYS(5)
+struct claim *lapse(struct witness *w, int server,
+                    const struct passage *answered, struct risk risk,
+                    const char *format, ...);
 
 /* The same for a lapse of which only the function is known. */
-SAYS(4)
+SAYS(5)
 void lapse_in(struct witness *w, int server, const char *function,
-              const char *format, ...);
+              struct risk risk, const char *format, ...);
 
 /* Note what a report shows for the first time. */
 void note_sightings(struct witness *w, const struct lab_state_report *report);
 
-/* The run's lapse has just been made, by a thread that only passed on what
- * another had decided at this sighting. */
-void move_lapse(struct witness *w, const struct sighting *to);
+/* The thread of a lapse only passed on what was decided at this sighting. */
+void move_lapse(struct claim *made, const struct sighting *to);
 
 /* Add "AppendEntries of term 2 (previous index 4, 1 entry)". */
 void put_passage(struct text *text, const struct passage *p);
@@ -414,6 +420,10 @@ void saves_see_term(struct witness *w, int server, uint64_t term);
  * the term and a vote, the entry, or the snapshot. */
 struct claim *debt_of(struct witness *w, int server, enum debt debt,
                       uint64_t term, uint64_t index);
+
+/* A reply has just made that debt; the debt, if any, will never be paid. */
+void debt_is_made(struct witness *w, int server, enum debt debt);
+void debt_is_lapse(struct witness *w, int server, enum debt debt);
 
 /* The server's log, if what it has saved can be taken for it; else NULL. */
 const struct disk *log_of(const struct witness *w, int server);

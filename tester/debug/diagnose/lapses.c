@@ -1,0 +1,320 @@
+/* lapses.c - the forbidden steps of a run, and which concerns its failure.
+ * Layer: tester/debug/diagnose. See lapses.h. */
+#include "tester/debug/diagnose/lapses.h"
+
+#include <string.h>
+
+#include "sim/probe.h"
+#include "tester/debug/diagnose/witness.h"
+
+/* A full list drops its second quarter, so the first and latest lapses stay. */
+enum { LAPSES_MAX = 512 };
+
+struct lapse {
+    struct claim claim;
+    struct risk risk;
+    bool is_unsaved;
+};
+
+/* What an event or a failure is about. */
+struct matter {
+    int server;
+    struct range terms, entries;
+};
+
+static const struct range NOTHING = {1, 0};
+
+static struct {
+    struct lapse *lapses;
+    size_t count;
+    struct matter checked; /* the last event that the oracle has checked, */
+    uint64_t checked_step; /* and its scheduling step */
+    bool has_failed, is_by_event; /* that event has broken the rule */
+} run;
+
+static bool overlap(struct range one, struct range other)
+{
+    return one.first <= one.last && other.first <= other.last &&
+           one.first <= other.last && other.first <= one.last;
+}
+
+static void lower_to(uint64_t *number, uint64_t to)
+{
+    *number = to < *number ? to : *number;
+}
+
+/* ---- The list ------------------------------------------------------------*/
+
+static struct risk bounded(const struct witness *w, int server,
+                           struct risk risk)
+{
+    const struct group *group = group_of(w, server);
+    uint64_t term = risk.terms.first, index = risk.entries.first;
+
+    raise_to(&term, history_of(w, server)->highest_term);
+    for (int i = group->first; i < group_end(group); i++) {
+        const struct seen *seen = &w->servers[i];
+        raise_to(&term, seen->disk.term);
+        raise_to(&index, disk_last(&seen->disk));
+        raise_to(&index, disk_last(&seen->spare));
+        raise_to(&index, seen->holds.sure.index);
+        raise_to(&index, seen->started + (uint64_t)seen->starting);
+    }
+
+    risk.terms.last = risk.terms.last == SO_FAR ? term : risk.terms.last;
+    risk.entries.last = risk.entries.last == SO_FAR ? index : risk.entries.last;
+    return risk;
+}
+
+/* Each heartbeat may show the same lapse again. */
+static bool is_known(const struct lapse *lapse)
+{
+    for (size_t i = run.count; i-- > 0;) {
+        const struct lapse *old = &run.lapses[i];
+        if (old->claim.check == lapse->claim.check &&
+            old->claim.server == lapse->claim.server &&
+            old->is_unsaved == lapse->is_unsaved) {
+            return old->risk.kind == lapse->risk.kind &&
+                   old->risk.terms.first <= lapse->risk.terms.first &&
+                   old->risk.terms.last >= lapse->risk.terms.last &&
+                   old->risk.entries.first <= lapse->risk.entries.first &&
+                   old->risk.entries.last >= lapse->risk.entries.last;
+        }
+    }
+    return false;
+}
+
+static struct claim *add(const struct witness *w, struct lapse lapse)
+{
+    if (!run.lapses) {
+        run.lapses = lab_xcalloc(LAPSES_MAX, sizeof(*run.lapses));
+    }
+    if (run.count == LAPSES_MAX) {
+        memmove(run.lapses + LAPSES_MAX / 4, run.lapses + LAPSES_MAX / 2,
+                LAPSES_MAX / 2 * sizeof(*run.lapses));
+        run.count -= LAPSES_MAX / 4;
+    }
+
+    struct lapse *added = &run.lapses[run.count];
+    *added = lapse;
+    added->risk = bounded(w, lapse.claim.server, lapse.risk);
+    if (!is_known(added)) {
+        run.count++;
+    }
+    return &added->claim;
+}
+
+struct claim *lapses_add(const struct witness *w, const struct claim *claim,
+                         struct risk risk)
+{
+    return add(w, (struct lapse){*claim, risk, .is_unsaved = false});
+}
+
+void lapses_add_unsaved(const struct witness *w, const struct claim *claim,
+                        struct risk risk)
+{
+    add(w, (struct lapse){*claim, risk, .is_unsaved = true});
+}
+
+/* ---- What the failure is about -------------------------------------------*/
+
+/* The oracle checks an event in the step in which listeners hear it. */
+void lapses_hear(const struct event *event)
+{
+    struct matter matter = {event->server, NOTHING, NOTHING};
+    if (run.has_failed) {
+        return;
+    }
+
+    if (event->kind == EVENT_FAIL) {
+        run.has_failed = true;
+        run.is_by_event = run.checked_step == sim_probe_steps();
+        return;
+    }
+    if (event->kind == EVENT_APPLY) {
+        uint64_t index = event->apply.msg->index;
+        matter.entries = (struct range){index, index};
+    } else if (event->kind == EVENT_STATE) {
+        const struct lab_state_report *state = event->state;
+        matter.terms = (struct range){state->term, state->term};
+        matter.entries = (struct range){state->commit_index + 1, SO_FAR};
+        lower_to(&matter.entries.first, state->last_index + 1);
+    } else {
+        return;
+    }
+
+    run.checked = matter;
+    run.checked_step = sim_probe_steps();
+}
+
+static bool is_about_leaders(const struct rule *rule)
+{
+    static const char *const names[] = {
+        "election safety",
+        "terms never go back",
+        "role change",
+        "only the leader of a term sends entries",
+        "only voters are elected",
+        "a leader's term is at least 1",
+        "no leader without a majority",
+        "one leader",
+    };
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (rule == rule_built_in(names[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The oracle checks a Raft's deliveries before a service uses them, so a wrong
+ * answer is the service's own. No lapse is about memory or speed. */
+static bool is_about_raft(const struct rule *rule)
+{
+    switch (rule->symptom) {
+    case WRONG_ANSWER:
+    case TWO_HOLDERS:
+    case WRONG_CONFIGURATION:
+    case TOO_SLOW:
+    case LEAKING:
+        return false;
+    default:
+        return true;
+    }
+}
+
+/* The terms that a server's group is in, and the entries from the last one that
+ * all its connected servers have delivered. */
+static struct matter unfinished_in_group(const struct witness *w, int server)
+{
+    const struct group *group = group_of(w, server);
+    struct matter open = {server, {SO_FAR, SO_FAR}, {SO_FAR, SO_FAR}};
+
+    for (int i = group->first; i < group_end(group); i++) {
+        if (is_present(w, i) || i == server) {
+            lower_to(&open.terms.first, w->servers[i].term);
+            lower_to(&open.entries.first, w->servers[i].delivered);
+        }
+    }
+    return open;
+}
+
+/* A failure is about the event that has broken its rule. One without such an
+ * event, like a timeout or a crash, is about all that was unfinished. */
+static struct matter matter_of(const struct witness *w, const struct rule *rule,
+                               int server)
+{
+    struct matter matter = unfinished_in_group(w, server);
+
+    if (run.is_by_event && rule_is(rule, SAFETY)) {
+        if (!is_peer(w, run.checked.server, server)) {
+            return (struct matter){server, NOTHING, NOTHING};
+        }
+        matter.entries = run.checked.entries;
+        if (run.checked.terms.first <= run.checked.terms.last) {
+            matter.terms = run.checked.terms;
+        }
+    }
+    if (is_about_leaders(rule)) {
+        matter.entries = NOTHING;
+        return matter;
+    }
+
+    /* Each term since an entry was submitted may have decided its fate. */
+    const struct slot *slot = slot_of(w, server, matter.entries.first);
+    if (slot->is_started) {
+        lower_to(&matter.terms.first, slot->first_started_in);
+    }
+    return matter;
+}
+
+/* ---- The choice ----------------------------------------------------------*/
+
+/* NULL: the term of the lapse is not known to have had a leader. */
+static const struct reign *reign_of(const struct witness *w,
+                                    const struct lapse *lapse)
+{
+    uint64_t term = lapse->risk.terms.first;
+    const struct reign *reign =
+        &history_of(w, lapse->claim.server)->reigns[term % TERMS_KEPT];
+    return reign->term == term ? reign : NULL;
+}
+
+static bool has_unlawful_leader(const struct witness *w,
+                                const struct lapse *lapse)
+{
+    const struct reign *reign = reign_of(w, lapse);
+    return lapse->risk.kind == RISKS_ELECTION && reign && reign->is_unlawful;
+}
+
+static bool concerns(const struct witness *w, const struct lapse *lapse,
+                     const struct rule *rule)
+{
+    struct matter matter = matter_of(w, rule, lapse->claim.server);
+    bool has_term = overlap(lapse->risk.terms, matter.terms);
+    bool has_entry = overlap(lapse->risk.entries, matter.entries);
+    bool is_late_or_costly = !rule_is(rule, SAFETY) &&
+                             (rule_is(rule, STUCK) || rule_is(rule, TIMING));
+
+    switch (lapse->risk.kind) {
+    case RISKS_ELECTION:
+        return has_term &&
+               (has_unlawful_leader(w, lapse) ||
+                (rule->symptom == FALSE_LEADER && lapse->is_unsaved));
+    case RISKS_STALE_LEADER:
+        return has_entry && reign_of(w, lapse);
+    case RISKS_COMMIT:
+        return has_entry && !is_late_or_costly;
+    case RISKS_TERMS:
+        return has_term;
+    default:
+        return has_entry;
+    }
+}
+
+const struct claim *lapses_unless_misled(const struct witness *w,
+                                         const struct claim *step)
+{
+    for (size_t i = 0; step && i < run.count && &run.lapses[i].claim != step;
+         i++) {
+        const struct lapse *old = &run.lapses[i];
+        if (old->claim.at <= step->at && old->claim.server != step->server &&
+            old->claim.check != step->check && !old->is_unsaved &&
+            (old->risk.kind >= RISKS_TERMS || has_unlawful_leader(w, old))) {
+            return NULL;
+        }
+    }
+    return step;
+}
+
+/* An unsaved reply enters the list later than it was sent. */
+static const struct claim *earlier(const struct claim *best,
+                                   const struct claim *other)
+{
+    return !best || other->at < best->at ? other : best;
+}
+
+struct blame lapses_blame(const struct witness *w, const struct rule *broken)
+{
+    bool counts_unsaved = broken && (broken->symptom == UNSAVED ||
+                                     broken->symptom == FALSE_LEADER);
+    const struct claim *first = NULL, *mistake = NULL;
+
+    for (size_t i = 0; i < run.count; i++) {
+        const struct lapse *lapse = &run.lapses[i];
+        if (lapse->is_unsaved && !counts_unsaved) {
+            continue;
+        }
+
+        first = earlier(first, &lapse->claim);
+        if (earlier(mistake, &lapse->claim) != mistake &&
+            (!broken ||
+             (is_about_raft(broken) && concerns(w, lapse, broken)))) {
+            mistake = &lapse->claim;
+        }
+    }
+
+    mistake = lapses_unless_misled(w, mistake);
+    return (struct blame){
+        mistake, mistake && mistake->check == first->check ? NULL : first};
+}

@@ -9,9 +9,9 @@
 
 struct moment moment_now(const struct witness *w, int server)
 {
-    struct moment moment = {server, w->now, sim_probe_steps(), w->events, ""};
-    snprintf(moment.thread, sizeof(moment.thread), "%s", sim_thread_name());
-    return moment;
+    bool has_thread = sim_thread_name()[0] != '\0';
+    return (struct moment){server, w->now, sim_probe_steps(), w->events,
+                           has_thread ? sim_thread_id() : 0};
 }
 
 void put_passage(struct text *text, const struct passage *p)

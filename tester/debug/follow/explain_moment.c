@@ -6,27 +6,27 @@
 
 #include "tester/debug/follow/account.h"
 
-enum { OTHER_THREAD_US = 1000, NAMES_SHOWN = 3 };
+enum { NAMES_SHOWN = 3 };
 
-/* Turns overlap, and the thread that ran may be one of the test. */
+/* Overlapping handlers share a time and a name, but not a thread. If the thread
+ * was one of the test, the turn that the server ran last takes its place. */
 static uint32_t turn_at_moment(const struct facts *facts,
                                const struct moment *moment)
 {
-    uint64_t at = moment->at / SIM_US, least = UINT64_MAX;
-    uint32_t best = 0;
+    uint32_t own = 0, last = 0;
     for (uint32_t i = 1; i < facts->trace->turns.count; i++) {
         const struct turn *turn = turn_at(facts, i);
-        uint64_t distance = at > turn->until ? at - turn->until : 0;
-        if (strcmp(moment->thread, text_at(facts, turn->thread)) != 0) {
-            distance += OTHER_THREAD_US;
+        if (turn->host != moment->server || turn->step > moment->steps) {
+            continue;
         }
-        if (turn->host == moment->server && turn->at <= at &&
-            distance <= least) {
-            best = i;
-            least = distance;
+
+        own = turn->thread_id == moment->thread ? i : own;
+        if (turn->until >= moment->at / SIM_US ||
+            turn->until >= turn_at(facts, last)->until) {
+            last = i;
         }
     }
-    return best;
+    return own > 0 ? own : last;
 }
 
 /* The write that holds a server's variable at some order; 0: it has none. */

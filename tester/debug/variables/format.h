@@ -42,6 +42,7 @@ enum journal_record {
     JOURNAL_SAVE, /* turn, the bytes that are on the disk now */
     JOURNAL_WAIT, /* turn, whether its thread ends, microseconds of timeout */
     JOURNAL_BLUR, /* turn, whose changes are no longer sought at each move */
+    JOURNAL_STEP, /* turn, the scheduler's step at its beginning, thread id */
     JOURNAL_KINDS,
 };
 

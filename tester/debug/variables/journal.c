@@ -305,6 +305,13 @@ static void read_wait(struct reader *in)
     turn->timeout = take(in);
 }
 
+static void read_step(struct reader *in)
+{
+    struct turn *turn = &in->journal->turns.at[take_turn(in)];
+    turn->step = take(in);
+    turn->thread_id = take(in);
+}
+
 static void read_blur(struct reader *in)
 {
     struct turn *turn = &in->journal->turns.at[take_turn(in)];
@@ -336,7 +343,7 @@ static void (*const readers[JOURNAL_KINDS])(struct reader *) = {
     [JOURNAL_HANDED] = read_handed, [JOURNAL_MOVE] = read_move,
     [JOURNAL_END] = read_end,       [JOURNAL_SIZE] = read_size,
     [JOURNAL_SAVE] = read_save,     [JOURNAL_WAIT] = read_wait,
-    [JOURNAL_BLUR] = read_blur,
+    [JOURNAL_BLUR] = read_blur,     [JOURNAL_STEP] = read_step,
 };
 
 static void begin_lists(struct reader *in)

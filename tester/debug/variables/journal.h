@@ -79,6 +79,7 @@ struct turn {
     uint32_t previous; /* on the same thread */
     bool has_value;    /* the entry or snapshot contains the survey's value */
 
+    uint64_t step, thread_id; /* as in JOURNAL_STEP */
     uint64_t at, until;
     uint32_t order, last_order;
     uint32_t breadth; /* roughly, its number of different basic blocks */

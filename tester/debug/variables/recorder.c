@@ -162,6 +162,9 @@ void recording_begin_turn(struct recorded_thread *thread,
     thread->breadth = thread->moves = 0;
     thread->work = 0;
     thread->is_focus = false;
+    if (recording.trace) {
+        EMIT(JOURNAL_STEP, thread->turn, sim_probe_steps(), thread->id);
+    }
     if (life && occasion.kind == TURN_MAKE) {
         life->make = thread->turn;
     }

@@ -13,6 +13,7 @@ enum { CHANGES_MAX = 1000 }; /* as many as a scenario has steps */
 
 struct change {
     struct map_call call;
+    struct named_call made;
     int returned;    /* as the nth of all changes; 0: not yet */
     int behind;      /* so many had returned when it was called */
     int least, most; /* what queries allow for its configuration's number */
@@ -54,6 +55,7 @@ void cluster_map_change(struct cluster *c, struct client *client,
     LAB_ASSERT(history.called < CHANGES_MAX);
     struct change *change = &history.changes[history.called++];
     *change = (struct change){.call = call,
+                              .made = {client->number, sim_now()},
                               .behind = history.returned,
                               .least = history.reached + 1,
                               .most = INT_MAX};
@@ -183,10 +185,12 @@ static const struct map_call *place(struct cluster *c,
             after->number <= change->most &&
             map_follows(before, &change->call, after)) {
             change->placed = true;
+            c->lab->clients->named.earlier = change->made;
             return &change->call;
         }
     }
     LAB_ASSERT(due);
+    c->lab->clients->named.earlier = due->made;
     cluster_fail(c, "one configuration for each change",
                  "neither %s(%s) nor a concurrent change explains the next "
                  "configuration\nit went from %s to %s; gids added: %s; gids "
@@ -238,6 +242,7 @@ struct shard_map cluster_check_maps(struct cluster *c, struct client *client)
         const struct shard_map *after = &history.maps[number],
                                *before = after - 1;
         cluster_check_balance(c, before, place(c, before, after), after);
+        c->lab->clients->named.earlier.at = 0;
     }
     return latest;
 }

@@ -193,10 +193,9 @@ void tell_origin(struct account *account, enum part part, uint32_t number)
 }
 
 struct text tell_snapshot(struct account *account, enum part part,
-                          uint32_t restorer, uint32_t field)
+                          uint32_t maker, uint32_t field)
 {
     const struct facts *facts = account->facts;
-    uint32_t maker = turn_at(facts, restorer)->origin;
     const struct turn *turn = turn_at(facts, maker);
     struct aim aim = {.turn = maker,
                       .style = AIM_DATA,

@@ -293,7 +293,7 @@ static void tell_restoring(struct account *account, uint32_t turn,
     const struct facts *facts = account->facts;
     const struct turn *own = turn_at(facts, turn);
     if (own->origin > 0 && own->has_writes) {
-        tell_snapshot(account, WENT_WRONG, turn, field);
+        tell_snapshot(account, WENT_WRONG, own->origin, field);
     }
     struct text text =
         account_turn(account, WENT_WRONG, aim_at_restoring(turn, field));

@@ -202,7 +202,7 @@ static bool tell_loss(struct search *search, uint32_t life, uint32_t order)
         }
         if (is_held(&search->places, maker->life, maker->snapshot.order)) {
             struct text text =
-                tell_snapshot(search->account, WENT_WRONG, culprit,
+                tell_snapshot(search->account, WENT_WRONG, turn->origin,
                               search->account->store_field);
             text_put(&text, " without the value, although it had stored it");
             return true;

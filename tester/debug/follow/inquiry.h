@@ -20,6 +20,7 @@ struct inquiry {
     const struct verdict *verdict;
     int server;       /* that the failure or the user names; -1: none */
     bool is_refusing; /* that server keeps refusing a Raft's requests */
+    bool is_of_size;  /* a service has saved too much */
     struct moment moment;
     sim_ns stuck_since;            /* 0: the run is not known to be stuck */
     const struct code_site *place; /* of the mistake or of the bad access */

@@ -336,8 +336,23 @@ static const struct order *first_witness(const struct order *get,
 
 /* ---- The question --------------------------------------------------------*/
 
+static const struct order *named_earlier(void)
+{
+    struct named_call named = clients_named(lab_running()).earlier;
+    for (size_t i = 0; named.at > 0 && i < count; i++) {
+        if (ops[i]->client == named.client && ops[i]->called_at >= named.at) {
+            return ops[i];
+        }
+    }
+    return NULL;
+}
+
 const struct order *operations_last(bool only_on_keys)
 {
+    if (named_earlier()) {
+        return named_earlier();
+    }
+
     struct refuted refuted = history_refuted(lab_running());
     const struct order *last = NULL;
     for (size_t i = 0; i < count; i++) {
@@ -381,9 +396,8 @@ static const struct order *stalled_op(sim_ns end)
 
 /* The last call of any kind, such as a query, if the rule is about an answer or
  * the run has ended upon its return. */
-static const struct order *last_answered(uint64_t end, const char *rule)
+static const struct order *last_answered(uint64_t end, enum symptom symptom)
 {
-    enum symptom symptom = rule_of(VERDICT_FAIL, rule)->symptom;
     const struct order *last = NULL;
     bool is_of_answer = symptom == WRONG_ANSWER || symptom == EARLY_ANSWER ||
                         symptom == TWO_HOLDERS ||
@@ -397,6 +411,26 @@ static const struct order *last_answered(uint64_t end, const char *rule)
         }
     }
     return last;
+}
+
+/* A call that waits matters only for a rule about progress, and no call matters
+ * for one about size. NULL: the failure is about none. */
+static const struct order *failed_op(uint64_t end, const struct rule *rule)
+{
+    const struct order *last = operations_last(true);
+    bool names_waiter = clients_named(lab_running()).client >= 0;
+
+    if (rule->symptom == TOO_LARGE || rule->symptom == LEAKING) {
+        return NULL;
+    }
+    if (last && (named_earlier() || history_refuted(lab_running()).found ||
+                 (last->returned_at / SIM_US == end && !names_waiter))) {
+        return last;
+    }
+
+    const struct order *waiting =
+        names_waiter || rule_is(rule, STUCK) ? stalled_op(end * SIM_US) : NULL;
+    return waiting ? waiting : last_answered(end, rule->symptom);
 }
 
 static struct needle needle_of(struct bytes bytes)
@@ -435,19 +469,16 @@ static void find_controllers(struct survey *survey)
 
 void operations_ask(struct survey *survey, uint64_t end, const char *rule)
 {
-    const struct order *failed = operations_last(true), *write = NULL;
+    const struct rule *broken =
+        rule_of(rule[0] != '\0' ? VERDICT_FAIL : VERDICT_TIMEOUT, rule);
+    const struct order *failed = failed_op(end, broken), *write = NULL;
     find_controllers(survey);
-    survey->question = ASKS_RESULT;
-    if (!failed || (!history_refuted(lab_running()).found &&
-                    failed->returned_at / SIM_US != end)) {
-        failed = stalled_op(end * SIM_US);
-        survey->question = failed ? ASKS_STALL : ASKS_RESULT;
-        failed = failed ? failed : last_answered(end, rule);
-    }
     if (!failed) {
         survey->question = ASKS_NOTHING;
         return;
     }
+
+    survey->question = failed->returned_at == NEVER ? ASKS_STALL : ASKS_RESULT;
     if (survey->question == ASKS_RESULT && failed->kind == GETS) {
         struct wrong_write wrong = operations_wrong_write(failed);
         write = wrong.lost_put ? wrong.lost_put : wrong.append;

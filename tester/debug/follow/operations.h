@@ -32,8 +32,8 @@ struct order **operations_all(size_t *count);
 /* Is it a write to the key of the read, and called before that returned? */
 bool may_precede(const struct order *write, const struct order *read);
 
-/* The order that a check has refuted, or else the last to return, except a
- * test's query of shardkv1. NULL: there is none. */
+/* The order that a check has named or refuted, or else the last to return,
+ * except a test's query of shardkv1. NULL: there is none. */
 const struct order *operations_last(bool only_on_keys);
 
 /* The writes that a read's result lacks or repeats, whatever the order of the

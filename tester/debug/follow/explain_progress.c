@@ -118,8 +118,15 @@ static void tell_exchange(struct account *account, uint32_t number)
     uint32_t resumer = resumer_of(facts, number);
 
     if (!is_stuck(account->inquiry, call->to)) {
-        tell_turn(account, WENT_WRONG,
-                  (struct aim){.turn = last_progress(facts, call->from)});
+        uint32_t progress = last_progress(facts, call->from);
+        uint32_t answered = turn_at(facts, progress)->call;
+
+        /* A reader takes a reply for that of the request above it. */
+        if (progress > 0 && turn_at(facts, progress)->order > call->order) {
+            number = answered;
+            resumer = progress;
+        }
+        tell_turn(account, WENT_WRONG, (struct aim){.turn = progress});
         tell_turn(account, BACKGROUND, (struct aim){.turn = resumer});
         tell_sending(account, CAME_BEFORE, number);
         tell_handler(account, BACKGROUND, number);

@@ -15,6 +15,7 @@ enum { NUMBERS = BIT(FLAG) - 1 };
 struct proposal {
     char pairs[DECLARED_BYTES];
     struct text text;
+    bool is_for_trial; /* by guess.c, and not for the author to paste */
     bool has_new, has_open, has_packed;
 };
 
@@ -91,8 +92,7 @@ static void propose_fields(struct proposal *to, struct record_type *type,
     unsigned sought = numbers_sought(&layout, also);
     bool wants_flag = !has(&layout, FLAG) &&
                       count_kind(type, RECORD_BOOL) == 1 &&
-                      (form == VOTE || form == BALLOT || form == RECEIPT ||
-                       form == INSTALLED);
+                      (form == BALLOT || form == RECEIPT || form == INSTALLED);
     bool reads_all = form == VOTE || form == APPEND || form == SNAPSHOT ||
                      (form == INSTALLED && !has(&layout, FLAG) && !wants_flag);
     for (size_t i = 0; i < layout.count; i++) {
@@ -108,6 +108,11 @@ static void propose_fields(struct proposal *to, struct record_type *type,
             snprintf(flag, sizeof(flag), "%s%s",
                      says_no(member.name) ? "!" : "", name_for(form, FLAG));
             propose(to, member.name, flag);
+        } else if (member.kind == RECORD_BOOL && form == VOTE &&
+                   !has(&layout, FLAG)) {
+            /* It may mark a pre-vote or a transfer. A trial ignores it, and
+             * fits only if it was never set. */
+            propose(to, member.name, to->is_for_trial ? "other" : "?");
         } else if (reads_all) {
             propose(to, member.name, "other");
         }
@@ -197,33 +202,46 @@ void names_declare(struct witness *w, int server)
     }
 }
 
-void put_proposal(const struct witness *w, struct text *text,
-                  struct text *guess)
+/* Returns where the new pairs begin. */
+static const char *propose_all(const struct witness *w, struct proposal *to)
 {
     const struct labrpc_method *const *methods = w->lab->servers[0].impl.rpcs;
-    struct proposal to = {.has_new = false};
     const char *before = forms_declared();
-    if (!methods || !*methods) {
-        return;
-    }
-    to.text = (struct text){to.pairs, to.pairs + sizeof(to.pairs)};
-    text_put(&to.text, " %s%s", before, before[0] ? " " : "");
-    const char *new_pairs = to.text.at - 1;
+    to->text = (struct text){to->pairs, to->pairs + sizeof(to->pairs)};
+    text_put(&to->text, " %s%s", before, before[0] ? " " : "");
+    const char *new_pairs = to->text.at - 1;
+
     for (size_t i = 0; methods[i]; i++) {
-        propose_method(&to, methods, methods[i]);
+        propose_method(to, methods, methods[i]);
     }
     struct record_type *saved =
         w->format.type ? w->format.type : likely_saved(methods);
     if (saved) {
         bool has_base = w->lacks_base || record_member(saved, 4).name;
-        propose_fields(&to, saved, SAVED,
+        propose_fields(to, saved, SAVED,
                        has_base && (w->lacks_base || !w->format.type)
                            ? BIT(INDEX) | BIT(INDEX_TERM)
                            : 0);
     }
-    if (to.has_new && !to.has_open && w->misdeclared[0] == '\0') {
+    return new_pairs;
+}
+
+void put_proposal(const struct witness *w, struct text *text,
+                  struct text *guess)
+{
+    const struct labrpc_method *const *methods = w->lab->servers[0].impl.rpcs;
+    struct proposal trial = {.is_for_trial = true}, to = {.has_new = false};
+    const char *before = forms_declared();
+    if (!methods || !*methods) {
+        return;
+    }
+
+    const char *new_pairs = propose_all(w, &trial);
+    if (trial.has_new && !trial.has_open && w->misdeclared[0] == '\0') {
         text_put(guess, "%s", new_pairs);
     }
+
+    propose_all(w, &to);
     if (to.has_packed) {
         text_put(text,
                  "a message that is packed into bytes cannot be checked\n");

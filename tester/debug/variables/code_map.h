@@ -19,6 +19,7 @@ struct code_row {
     uint16_t file, function;
     uint8_t ends_block; /* the basic block before it ends here */
     uint8_t inherits;   /* a block without a line has that of the one before */
+    uint8_t follows_test; /* a conditional jump seems to precede it */
 };
 
 /* It holds no pointers, so that it can pass between processes. */

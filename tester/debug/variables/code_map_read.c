@@ -49,6 +49,40 @@ static uint64_t call_at(const struct reading *in, uint64_t offset)
 #endif
 }
 
+/* Does a conditional jump end at this offset? On x86-64, the last bytes of
+ * another instruction may look like one. */
+static bool follows_test(const struct reading *in, uint64_t offset)
+{
+    enum { JUMP_BYTES_MOST = 6 };
+    uint64_t at = offset - in->code_offset;
+    if (at < JUMP_BYTES_MOST || at >= in->code_bytes) {
+        return false;
+    }
+
+    const uint8_t *end = in->code + at;
+#if defined(__x86_64__)
+    /* Jcc, with a distance of 8 or 32 bits. */
+    return end[-2] >> 4 == 7 || (end[-6] == 0x0f && end[-5] >> 4 == 8);
+#else
+    /* B.cond, or one of CBZ, CBNZ, TBZ and TBNZ. */
+    return end[-1] == 0x54 || (end[-1] & 0x7c) == 0x34;
+#endif
+}
+
+/* Does an unconditional jump begin there? */
+static bool jumps_at(const struct reading *in, uint64_t offset)
+{
+    uint64_t at = offset - in->code_offset;
+    if (at >= in->code_bytes || in->code_bytes - at < CALL_BYTES) {
+        return false;
+    }
+#if defined(__x86_64__)
+    return in->code[at] == 0xe9 || in->code[at] == 0xeb;
+#else
+    return in->code[at + 3] >> 2 == 5;
+#endif
+}
+
 static void find_code(struct reading *in, Elf *elf)
 {
     size_t names;
@@ -184,8 +218,12 @@ static void read_rows(struct reading *in, Dwarf_Die *function, uint64_t low,
     for (uint64_t at = low; at < high; at += INSTRUCTION_ALIGNMENT) {
         Dwarf_Line *line = dwarf_getsrc_die(in->unit, at);
         row.offset = (uint32_t)at;
-        row.ends_block = at == low || call_at(in, at) == in->hook;
         row.inherits = line == before;
+        row.follows_test = follows_test(in, at);
+        /* gcc puts no hook into a block that only jumps, as into a loop. */
+        row.ends_block =
+            at == low || call_at(in, at) == in->hook ||
+            (!row.inherits && row.follows_test && jumps_at(in, at));
         if (line && line != before) {
             take_line(in, function, line, &row);
         }

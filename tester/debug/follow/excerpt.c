@@ -100,6 +100,7 @@ static size_t quote_of(struct reading *in, size_t run)
             : excerpt_add(in->excerpt, in->sources, row, statement);
     if (quote) {
         quote->began = quote->ran = (uint32_t)run;
+        quote->is_below = in->sources->is_below[row->file];
         in->tallies[number].frame = in->runs.at[run].frame;
     }
     return number;

@@ -32,6 +32,7 @@ struct quote {
     char function[QUOTED_NAME_BYTES], file[QUOTED_NAME_BYTES];
     char values[160];   /* "term is 3", "votes becomes 2" or "" */
     bool is_unreadable; /* they say instead which variable cannot be read */
+    bool is_below;      /* it is in a lab on which the tested one is built */
     enum bearing bearing;
     /* Its first and last place in the turn, in its function's last call. */
     uint32_t began, ran;

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "tester/debug/follow/account.h"
+#include "tester/debug/follow/layers.h"
 #include "tester/debug/follow/messages.h"
 #include "tester/debug/variables/leaf_value.h"
 #include "tester/run/setup/interrupt.h"
@@ -219,6 +220,7 @@ void follow_run(struct followed_run run, const struct inquiry *inquiry,
     static struct survey survey;
     struct source_lines sources;
     source_lines_open(&sources, run.variables);
+    layers_find(&sources, run.job.test);
 
     if (sources.code && inquiry->kind == INTO_CRASH) {
         explain_places(to, inquiry, &sources);

@@ -38,6 +38,7 @@ static inline bool statement_decides(const struct statement *statement)
 struct source_lines {
     const struct code_map *code;
     JOURNAL_LIST(const char *) files[CODE_FILES]; /* where each line begins */
+    bool is_below[CODE_FILES];                    /* see layers.h */
 };
 
 /* It borrows from the variables. */

@@ -30,6 +30,7 @@ struct page {
     size_t first_detail; /* of the steps; earlier ones are left out */
     bool joins_steps;    /* into paragraphs */
     bool has_heading;    /* not if it would cost the only item its code */
+    bool quotes_below;   /* the lab's own files have had their rows */
     struct shown {
         bool is_shown;
         size_t sentence_rows, quoted;
@@ -197,6 +198,20 @@ static bool has_function(const struct shown *shown,
     return false;
 }
 
+/* A lower lab's statement waits, unless it is marked, or the first wrong moment
+ * lies wholly in such labs. */
+static bool must_wait(const struct page *page, const struct item *item,
+                      const struct quote *quote)
+{
+    bool has_own = false;
+    for (size_t i = 0; i < item->excerpt.count; i++) {
+        const struct quote *other = &item->excerpt.at[i];
+        has_own |= !other->is_below && other->bearing <= LEADS_TO_EVENT;
+    }
+    return quote->is_below && !quote->is_marked && !page->quotes_below &&
+           (has_own || item->part != WENT_WRONG);
+}
+
 /* Quote an item's next statement that fits, up to this bearing. */
 static bool add_quote(struct page *page, size_t number, enum bearing last)
 {
@@ -210,6 +225,7 @@ static bool add_quote(struct page *page, size_t number, enum bearing last)
         const struct quote *quote = &excerpt->at[i];
         bool may_repeat = quote->is_marked || !is_turn;
         if (shown->chosen[i] ||
+            must_wait(page, &page->explanation->items[number], quote) ||
             (!may_repeat && is_quoted(page, &quote->statement)) ||
             (last == RAN_BESIDE && shown->quoted > 0 &&
              !has_function(shown, excerpt, quote))) {
@@ -301,6 +317,9 @@ static void choose(struct page *page)
     add_quotes(page, LEADS_TO_EVENT, QUOTES_MAX);
     add_items(page, BACKGROUND);
     add_quotes(page, RAN_BESIDE, QUOTES_MAX);
+
+    page->quotes_below = true;
+    add_quotes(page, LEADS_TO_EVENT, QUOTES_MAX);
 }
 
 void fit_print(const struct retold *steps,

@@ -310,6 +310,16 @@ static void print_what_fits(const struct evidence *evidence, struct room room,
     }
 }
 
+/* A run that was stopped names the threads that have piled up, if any. */
+static void print_stopped(const struct evidence *evidence, FILE *to)
+{
+    const struct verdict *verdict = &evidence->verdict;
+    if (verdict->places[0] != '\0') {
+        text_print_lines("  ", what_broke(verdict), to);
+        text_print_lines("    ", verdict->places, to);
+    }
+}
+
 /* False: there is more to say than this one line. */
 static bool print_no_failure(const struct evidence *evidence, FILE *to)
 {
@@ -325,6 +335,7 @@ static bool print_no_failure(const struct evidence *evidence, FILE *to)
         fprintf(to, "%s, so there is nothing to explain\n", verdict_text(kind));
     } else if (evidence->is_late) {
         fputs("time ran out before the run ended; --seconds allows more\n", to);
+        print_stopped(evidence, to);
     } else {
         fprintf(to, "%s: %s\n", verdict_text(kind),
                 what_broke(&evidence->verdict));

@@ -9,13 +9,18 @@
 
 #include "tester/debug/shrink/shrink.h"
 
-/* After shrink() has left SHRUNK_TIMED, with this tape, or SHRUNK_NOT. `key` is
- * that of the whole run. any_test: other tests of a lab on labapi/ may be run.
- *
- * The form becomes SHRUNK_LIKE, and the prober gets the scenario's key. If no
+/* Call these three in their order. `key` is that of the whole run. */
+
+/* Begin with a result that is SHRUNK_TIMED, with this tape, or SHRUNK_NOT. */
+void choose_from_run(struct shrunk *shrunk, struct prober *prober, FILE *tape,
+                     struct failure_key key);
+
+/* Shrink other runs too, unless the scenario is good. This one is optional. */
+void choose_from_others(struct failure_key key);
+
+/* The form becomes SHRUNK_LIKE, and the prober gets the scenario's key. If no
  * steps fail, both stay, and the plan repeats the whole test or is empty. */
-void choose_scenario(struct shrunk *shrunk, struct prober *prober, FILE *tape,
-                     struct failure_key key, bool any_test);
+void choose_best(struct failure_key key);
 
 enum search_when {
     IF_LONG,  /* the run on the tape is so long that other passes are slow */

@@ -46,9 +46,10 @@ struct shrunk {
     uint64_t from_seed;
 };
 
-/* Shrink the prober's last run, of which this is the tape. Afterwards the
- * caller closes shrunk->actions. */
-void shrink(struct shrunk *shrunk, struct prober *prober, FILE *tape);
+/* Shrink the prober's last run, of which this is the tape. Returns the tape of
+ * the actions that were left if they were not lifted, or else NULL. The caller
+ * closes it, and shrunk->actions. */
+FILE *shrink(struct shrunk *shrunk, struct prober *prober, FILE *tape);
 
 /* The result, unless it is SHRUNK_NOT. */
 struct subject shrunk_subject(struct shrunk *shrunk);

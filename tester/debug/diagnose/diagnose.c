@@ -129,7 +129,10 @@ static struct moment put_turning(struct witness *w, enum symptom symptom,
     if (w->lab->test->service || w->lab->test->fixed_leader) {
         return moment;
     }
-    if (symptom == TOO_MANY_MESSAGES) {
+    int named = w->lab->verdict->blamed - 1;
+    if (symptom == UNSTABLE && named >= 0 && named < w->count) {
+        moment = put_candidacy(text, named);
+    } else if (symptom == TOO_MANY_MESSAGES) {
         moment = put_hint(w, HINT_LATE_DELIVERY, text);
     } else if (history->candidacies > (uint64_t)w->count &&
                history->majorities == 0) {

@@ -21,8 +21,17 @@ struct silence {
     uint64_t term;
 };
 
+/* A server's first request for votes in its latest term. */
+struct candidacy {
+    struct moment moment;
+    uint64_t term;
+    sim_ns heard_at; /* when a leader's request had last reached it; 0: never */
+    int heard_from;
+};
+
 static struct {
     const struct witness *w;
+    struct candidacy candidacies[LAB_SERVERS_MAX];
     struct method {
         char name[METHOD_BYTES];
         uint64_t usual;         /* flags_of() its first reply */
@@ -183,6 +192,37 @@ struct moment put_silence(struct text *text)
     return longest->from;
 }
 
+/* ---- Elections ----------------------------------------------------------*/
+
+static void hear_candidate(const struct passage *p)
+{
+    const struct seen *seen = &turning.w->servers[p->from];
+    struct candidacy *last = &turning.candidacies[p->from];
+    if (p->request.kind == ASKS_VOTE && p->request.term > last->term) {
+        *last =
+            (struct candidacy){moment_now(turning.w, p->from), p->request.term,
+                               seen->heard_at, seen->heard_from};
+    }
+}
+
+struct moment put_candidacy(struct text *text, int server)
+{
+    const struct candidacy *last = &turning.candidacies[server];
+    if (last->term == 0) {
+        return (struct moment){.at = 0};
+    }
+
+    text_put(text, "at %.3f s server %d asked for votes in term %" PRIu64,
+             seconds(last->moment.at), server, last->term);
+    if (last->heard_at > 0 && knows(turning.w, OF_LOG)) {
+        text_put(text,
+                 "; it had last heard a current leader, server %d, at %.3f s",
+                 last->heard_from, seconds(last->heard_at));
+    }
+    text_put(text, "\n");
+    return last->moment;
+}
+
 /* ---- Events -------------------------------------------------------------*/
 
 static void hear_rpc(const struct labrpc_event *rpc)
@@ -194,6 +234,7 @@ static void hear_rpc(const struct labrpc_event *rpc)
     }
     if (rpc->what == LABRPC_SENT) {
         hear_request(p, rpc);
+        hear_candidate(p);
     } else if (rpc->what == LABRPC_DELIVERED) {
         keep_request(rpc);
     } else if (rpc->what == LABRPC_ANSWERED && rpc->is_reply) {

@@ -558,6 +558,9 @@ void turning_follow(const struct witness *w);
 /* The longest time in which a leader sent nothing, if that breaks R5. */
 struct moment put_silence(struct text *text);
 
+/* The beginning of the last election in which this server stood. */
+struct moment put_candidacy(struct text *text, int server);
+
 /* The first of the refusals with which a link between two servers ends. */
 struct moment put_first_refusal(struct text *text);
 

@@ -37,6 +37,7 @@ make(const struct witness *w, struct claim *made, int server,
     const struct seen *seen = &w->servers[server];
     *made = (struct claim){.check = format,
                            .at = w->now,
+                           .proven_at = w->now,
                            .server = server,
                            .moment = moment_now(w, server)};
     vsnprintf(made->text, CLAIM_BYTES, format, arguments);

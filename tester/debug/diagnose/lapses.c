@@ -213,7 +213,10 @@ static struct matter matter_of(const struct witness *w, const struct rule *rule,
         matter.entries = run.checked.entries;
         if (run.checked.terms.first <= run.checked.terms.last) {
             matter.terms = run.checked.terms;
+            raise_to(&matter.terms.last, w->servers[run.checked.server].term);
         }
+    } else if (rule_is(rule, STUCK)) {
+        lower_to(&matter.terms.first, history_of(w, server)->settled_term);
     }
     if (is_about_leaders(rule)) {
         matter.entries = NOTHING;
@@ -287,11 +290,11 @@ const struct claim *lapses_unless_misled(const struct witness *w,
     return step;
 }
 
-/* An unsaved reply enters the list later than it was sent. */
+/* A debt that is open at the end of the run enters the list only then. */
 static const struct claim *earlier(const struct claim *best,
                                    const struct claim *other)
 {
-    return !best || other->at < best->at ? other : best;
+    return !best || other->proven_at < best->proven_at ? other : best;
 }
 
 struct blame lapses_blame(const struct witness *w, const struct rule *broken)

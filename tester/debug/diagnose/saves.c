@@ -100,6 +100,7 @@ void saves_see_crash(struct witness *w, int server)
 {
     struct seen *seen = &w->servers[server];
     for (int debt = 0; debt < DEBTS; debt++) {
+        seen->debts[debt].claim.proven_at = w->now;
         debt_is_lapse(w, server, (enum debt)debt);
         seen->debts[debt].claim.text[0] = '\0';
     }

@@ -285,6 +285,7 @@ static void hear_step(struct witness *w, int server, const char *name)
         for (int k = 0; k < w->lab->group_count; k++) {
             struct history *history = &w->groups[k];
             history->candidacies = history->majorities = history->leaders = 0;
+            history->settled_term = history->highest_term;
         }
     }
 }
@@ -327,6 +328,8 @@ void witness_hear(void *witness, const struct event *event)
         calls_see_return(w, server, &event->call);
     } else if (event->kind == EVENT_APPLY && event->apply.what == APPLY_PUT) {
         w->delivered_at = w->now;
+        history_of(w, server)->settled_term =
+            history_of(w, server)->highest_term;
         applies_see(w, server, event->apply.msg);
         holdings_see_apply(w, server, event->apply.msg);
         senders_see_apply(w, server, event->apply.msg);

@@ -27,7 +27,7 @@ enum {
 struct claim {
     char text[CLAIM_BYTES]; /* "": none */
     const char *check;      /* its format, which identifies the kind of claim */
-    sim_ns at;
+    sim_ns at, proven_at;   /* a debt is proven to be a lapse only by a crash */
     int server;
     struct moment moment;       /* at which its place was reached */
     struct sim_site site;       /* no frames: the place is not known, */
@@ -208,7 +208,8 @@ struct slot {
 struct history {
     /* Since the test last changed the network: */
     uint64_t candidacies, majorities, leaders;
-    uint64_t highest_term;               /* that any server has shown */
+    uint64_t highest_term; /* that any server has shown */
+    uint64_t settled_term; /* the same at the last fault or delivery */
     struct position carried[TERMS_KEPT]; /* by term: the highest in a request */
     struct reign {
         uint64_t term;

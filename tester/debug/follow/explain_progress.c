@@ -146,12 +146,43 @@ static void tell_exchange(struct account *account, uint32_t number)
                  number);
 }
 
+/* A stuck server that has answered nothing lately: the last request to it, and
+ * the last one that it has handled. */
+static void tell_unreached(struct account *account, int server)
+{
+    const struct facts *facts = account->facts;
+    uint32_t handler = 0, last = 0;
+    for (uint32_t i = 1; i < facts->trace->calls.count; i++) {
+        const struct journal_call *call = call_at(facts, i);
+        if (call->to == server) {
+            handler = call->handler > handler ? call->handler : handler;
+            last = i;
+        }
+    }
+
+    if (handler > 0) {
+        struct text text =
+            account_item(account, WENT_WRONG, turn_at(facts, handler)->order,
+                         turn_at(facts, handler)->at, NO_CODE);
+        text_put(&text, "server %d handled a request, but no other by %.3f s",
+                 server, (double)facts->trace->end / 1e6);
+    }
+    tell_sending(account, WENT_WRONG, last);
+    tell_last_changes(account, CAME_BEFORE, server, 1);
+}
+
 void explain_progress(struct account *account)
 {
     int server = server_not_applying(account->inquiry->verdict);
     uint32_t exchange = last_exchange(account);
 
     tell_waiting_threads(account, WENT_WRONG, -1, ONLY_SLEEPERS);
+    int named = account->inquiry->verdict->blamed - 1;
+    if (server < 0 && named >= 0 && named == account->inquiry->server &&
+        call_at(account->facts, exchange)->to != named) {
+        tell_unreached(account, named);
+        return;
+    }
     if (server < 0 && exchange > 0) {
         tell_exchange(account, exchange);
         tell_busy_threads(account, BACKGROUND,

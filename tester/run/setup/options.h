@@ -88,6 +88,7 @@ struct options {
         const char *name;   /* NULL: none */
         int server;
         bool server_given;
+        bool branches; /* list them in place of a variable */
     } variable;
     bool weak_cage;      /* grade even without a filter of system calls */
     bool own_code;       /* compile it even if this machine has no cage */

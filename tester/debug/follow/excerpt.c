@@ -37,6 +37,17 @@ struct reading {
 
 /* ---- Quotes --------------------------------------------------------------*/
 
+struct quote quote_at(const struct source_lines *sources,
+                      const struct code_row *row, struct statement statement)
+{
+    struct quote quote = {.statement = statement};
+    text_put(&TEXT_IN(quote.function), "%s",
+             sources->code->functions[row->function]);
+    text_put(&TEXT_IN(quote.file), "%s",
+             code_file_name(sources->code, row->file));
+    return quote;
+}
+
 struct quote *excerpt_add(struct excerpt *excerpt,
                           const struct source_lines *sources,
                           const struct code_row *row,
@@ -47,11 +58,7 @@ struct quote *excerpt_add(struct excerpt *excerpt,
     }
 
     struct quote *quote = &excerpt->at[excerpt->count++];
-    *quote = (struct quote){.statement = statement};
-    text_put(&TEXT_IN(quote->function), "%s",
-             sources->code->functions[row->function]);
-    text_put(&TEXT_IN(quote->file), "%s",
-             code_file_name(sources->code, row->file));
+    *quote = quote_at(sources, row, statement);
     return quote;
 }
 

@@ -9,6 +9,7 @@
 
 enum {
     ITEMS_MAX = 40,
+    CONDITIONS_MAX = 3,
     QUOTES_MAX = 160,
     QUOTE_LOADS = 2,
     SENTENCE_BYTES = 400,
@@ -40,6 +41,10 @@ struct quote {
     bool is_marked; /* the trace proves that this statement did the damage */
 };
 
+/* A statement of a row's function, of which nothing else is known yet. */
+struct quote quote_at(const struct source_lines *sources,
+                      const struct code_row *row, struct statement statement);
+
 /* By bearing, and within one bearing the latest first. */
 struct excerpt {
     size_t count;
@@ -64,6 +69,20 @@ struct item {
     struct excerpt excerpt;
 };
 
+struct run_counts {
+    uint32_t failing, passing;
+};
+
+/* The result of why/contrast.h, the most telling condition first. */
+struct conditions {
+    struct run_counts runs; /* that were compared */
+    size_t count;
+    struct condition {
+        struct quote quote;     /* its values say which way it went */
+        struct run_counts took; /* that way, at least once */
+    } at[CONDITIONS_MAX];
+};
+
 /* Large: not for the stack. */
 struct explanation {
     char heading[SENTENCE_BYTES];
@@ -71,6 +90,7 @@ struct explanation {
     struct steps faults; /* the last ones before the operation that failed */
     size_t item_count;
     struct item items[ITEMS_MAX]; /* by part */
+    struct conditions conditions;
 };
 
 #endif

@@ -31,6 +31,7 @@ struct page {
     bool joins_steps;    /* into paragraphs */
     bool has_heading;    /* not if it would cost the only item its code */
     bool quotes_below;   /* the lab's own files have had their rows */
+    bool has_condition[CONDITIONS_MAX];
     struct shown {
         bool is_shown;
         size_t sentence_rows, quoted;
@@ -103,6 +104,22 @@ static size_t sort_shown(const struct page *page, size_t sorted[ITEMS_MAX])
     return count;
 }
 
+static void print_conditions(const struct page *page, FILE *to)
+{
+    const struct conditions *all = &page->explanation->conditions;
+    const char *heading =
+        "a hint, not a proof: in how many runs a condition went this way\n";
+
+    for (size_t i = 0; i < all->count; i++) {
+        if (page->has_condition[i]) {
+            fputs(heading, to);
+            heading = "";
+            listing_print_condition(&all->at[i], all->runs, page->room.width,
+                                    to);
+        }
+    }
+}
+
 static void print_page(const struct page *page, FILE *to)
 {
     const struct explanation *explanation = page->explanation;
@@ -132,6 +149,7 @@ static void print_page(const struct page *page, FILE *to)
                       to);
     }
     print_steps(page, &next_step, UINT64_MAX, to);
+    print_conditions(page, to);
 }
 
 static size_t rows_of(const struct page *page)
@@ -299,9 +317,31 @@ static void add_items(struct page *page, enum part part)
 {
     for (size_t i = 0; i < page->explanation->item_count; i++) {
         const struct item *item = &page->explanation->items[i];
-        if (item->part == part &&
+        if (item->part == part && !page->items[i].is_shown &&
             (item->excerpt.count == 0 || has_room_for_turn(page))) {
             add_item(page, i);
+        }
+    }
+}
+
+/* Is its share of the passing runs at most half of that of the failing ones? */
+static bool is_clear(const struct conditions *all, size_t number)
+{
+    struct run_counts took = all->at[number].took;
+    return 2 * took.passing * all->runs.failing <=
+           took.failing * all->runs.passing;
+}
+
+enum which { ONLY_CLEAR, ALSO_WEAK };
+
+static void add_conditions(struct page *page, size_t most, enum which which)
+{
+    const struct conditions *all = &page->explanation->conditions;
+    for (size_t i = 0; i < all->count && i < most; i++) {
+        if (!page->has_condition[i] &&
+            (which == ALSO_WEAK || is_clear(all, i))) {
+            page->has_condition[i] = true;
+            page->has_condition[i] = fits(page);
         }
     }
 }
@@ -311,9 +351,16 @@ static void choose(struct page *page)
     enum { FEW = 3 };
 
     choose_steps(page);
+    if (page->explanation->conditions.count > 0 &&
+        page->explanation->item_count > 0) {
+        add_item(page, 0);
+    }
+    add_conditions(page, 1, ONLY_CLEAR);
     add_items(page, WENT_WRONG);
+    add_conditions(page, CONDITIONS_MAX, ONLY_CLEAR);
     add_quotes(page, LEADS_TO_EVENT, FEW);
     add_items(page, CAME_BEFORE);
+    add_conditions(page, CONDITIONS_MAX, ALSO_WEAK);
     add_quotes(page, LEADS_TO_EVENT, QUOTES_MAX);
     add_items(page, BACKGROUND);
     add_quotes(page, RAN_BESIDE, QUOTES_MAX);

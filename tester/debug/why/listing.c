@@ -77,6 +77,17 @@ static void print_quote(const struct listing *listing,
     }
 }
 
+void listing_print_condition(const struct condition *condition,
+                             struct run_counts runs, size_t width, FILE *to)
+{
+    const struct quote *quote = &condition->quote;
+    fprintf(to, "  in %s(), %s: %u of %u failing and %u of %u passing\n",
+            quote->function, quote->file, condition->took.failing, runs.failing,
+            condition->took.passing, runs.passing);
+    print_quote(&(struct listing){.width = width, .foremost = quote}, quote, 0,
+                false, to);
+}
+
 /* ---- One function --------------------------------------------------------*/
 
 /* The first chosen quote after a line, in the function of another; or NULL. */

@@ -18,4 +18,8 @@ bool quotes_share_function(const struct quote *one, const struct quote *other);
 void listing_print(struct listing *listing, const struct excerpt *excerpt,
                    const bool chosen[QUOTES_MAX], FILE *to);
 
+/* Print a condition with its function, its counts and the way that it went. */
+void listing_print_condition(const struct condition *condition,
+                             struct run_counts runs, size_t width, FILE *to);
+
 #endif

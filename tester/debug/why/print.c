@@ -28,7 +28,8 @@ static bool is_verbose(const struct evidence *evidence)
 
 static bool is_explained(const struct evidence *evidence)
 {
-    return evidence->explanation.item_count > 0;
+    return evidence->explanation.item_count > 0 ||
+           evidence->explanation.conditions.count > 0;
 }
 
 static const char *what_broke(const struct verdict *verdict)

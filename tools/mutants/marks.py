@@ -6,6 +6,9 @@ Usage: tools/mutants/marks.py COUNT [SEED]
 It draws COUNT mutants, from each lab in turn, and prints a row for each and the totals. A function is
 faulty if the patch changes it. A mark elsewhere is listed with its statement, because only a reader can tell
 whether that is the place of the damage. The screens stay in build/marks/. PROGRAM names another raftlab.
+
+The baseline names the three functions that took the most different branches in the failing run. It understands
+nothing, so only hits beyond its count say anything about `why`.
 """
 import difflib
 import os
@@ -33,6 +36,13 @@ class Quote(NamedTuple):
     line: int
     text: str
     is_marked: bool
+    is_contrast: bool
+
+
+class Explained(NamedTuple):
+    screen: str = ""
+    cpu_s: float = 0
+    branches: str = ""  # the output of why --branches
 
 
 class Function(NamedTuple):
@@ -40,8 +50,11 @@ class Function(NamedTuple):
     head: str
     lines: range
 
+    def is_named(self, file: str, name: str) -> bool:
+        return file == self.file and bool(re.search(rf"\b{re.escape(name)}\(", self.head))
+
     def has(self, quote: Quote) -> bool:
-        return quote.file == self.file and quote.line in self.lines and f"{quote.function}(" in self.head
+        return self.is_named(quote.file, quote.function) and quote.line in self.lines
 
 
 # ---- The sample ----
@@ -87,13 +100,18 @@ def faulty_functions(patch: Patch, sources: Path) -> list[Function]:
 # ---- The screen ----
 
 def quotes_of(screen: str) -> list[Quote]:
-    quotes, function, file = [], "", ""
+    quotes, function, file, counts = [], "", "", ""
     for row in screen.splitlines()[:ROWS]:
-        if heading := re.fullmatch(r" +in (.*)\(\), (\S+):", row):
-            function, file = heading.groups()
+        if heading := re.fullmatch(r" +in (.*)\(\), (\S+):( \d.*|)", row):
+            function, file, counts = heading.groups()
         elif quote := re.fullmatch(r"([> ]) *(?:\.\.)?(\d+) \| +(.*)", row):
-            quotes.append(Quote(file, function, int(quote[2]), quote[3], quote[1] == ">"))
+            quotes.append(Quote(file, function, int(quote[2]), quote[3], quote[1] == ">", bool(counts)))
     return quotes
+
+
+def baseline_hits(branches: str, faulty: list[Function]) -> bool:
+    rows = sorted(re.findall(r"^ *(\d+) in (.*)\(\), (\S+)$", branches, re.M), key=lambda row: -int(row[0]))
+    return any(function.is_named(file, name) for _, name, file in rows[:3] for function in faulty)
 
 
 def cpu_s() -> float:
@@ -101,8 +119,8 @@ def cpu_s() -> float:
     return usage.ru_utime + usage.ru_stime
 
 
-def explain(patch: Patch, folder: Path) -> tuple[str, float]:
-    """Returns the screen for the first failure of the patch's case, and the CPU time that it took."""
+def explain(patch: Patch, folder: Path) -> Explained:
+    """Explains the first failure of the patch's case."""
     plain, lined = (build(patch.path, patch.text, folder / name, [*CC, *output_of(LAB, "flags", *flags.split()).split()])
                     for name, flags in (("plain.so", ""), ("lined.so", "--lines")))
     case = failing_case(patch)
@@ -112,14 +130,16 @@ def explain(patch: Patch, folder: Path) -> tuple[str, float]:
 
     failures = raftlab("test", *arguments, *solution, "--fail-fast", "--no-diagnosis", program=PROGRAM).finished().failures()
     if not failures:
-        return "", 0
+        return Explained()
 
     kept = [word for pair in zip(arguments, arguments[1:]) if pair[0] in ("--policy", "--time-limit") for word in pair]
+    command = ["why", failures[0]["test"], "--seed", str(failures[0]["seed"]), *kept, *solution,
+               "--lines-impl", str(lined), "--seconds", "3600", "-j1", "-o", str(folder / "why.html")]
+    branches = subprocess.run([LAB, *command, "--branches"], capture_output=True, text=True)
+
     began = cpu_s()
-    done = subprocess.run([PROGRAM, "why", failures[0]["test"], "--seed", str(failures[0]["seed"]), *kept, *solution,
-                           "--lines-impl", lined, "--seconds", "3600", "-j1", "-o", folder / "why.html"],
-                          capture_output=True, text=True, env={**os.environ, "COLUMNS": str(COLUMNS)})
-    return done.stdout if done.returncode == 1 else "", cpu_s() - began
+    done = subprocess.run([PROGRAM, *command], capture_output=True, text=True, env={**os.environ, "COLUMNS": str(COLUMNS)})
+    return Explained(done.stdout if done.returncode == 1 else "", cpu_s() - began, branches.stdout)
 
 
 def main(arguments: list[str]) -> int:
@@ -131,7 +151,7 @@ def main(arguments: list[str]) -> int:
     for number, patch in enumerate(draw(int(arguments[0]), "".join(arguments[1:]) or "1")):
         folder = Path("build/marks", str(number))
         folder.mkdir(parents=True, exist_ok=True)
-        screen, seconds = explain(patch, folder)
+        screen, seconds, branches = explain(patch, folder)
         (folder / "screen.txt").write_text(screen)
 
         faulty, quotes = faulty_functions(patch, folder / "lined"), quotes_of(screen)
@@ -140,6 +160,8 @@ def main(arguments: list[str]) -> int:
         outcomes = ["not measured"] if not screen else [
             "quotes the fault" if inside else "quotes other code" if quotes else "quotes nothing",
             "marks the fault" if set(marks) & set(inside) else "marks other code" if marks else "marks nothing",
+            "no baseline" if not branches else "the baseline hits" if baseline_hits(branches, faulty) else "the baseline misses",
+            *(["only the contrast hits"] if inside and all(quote.is_contrast for quote in inside) else []),
             *(["too long"] if screen.count("\n") > ROWS else [])]
 
         totals.update(outcomes)

@@ -139,7 +139,10 @@ static void tell_exchange(struct account *account, uint32_t number)
             account_turn(account, WENT_WRONG, (struct aim){.turn = resumer});
         text_put(&text, "got that reply, and ");
         put_effects(&text, facts, resumer);
+
+        /* What keeps the caller from backing up belongs to the stall itself. */
         tell_inputs(account, CAME_BEFORE, resumer, 1);
+        account->latest->part = WENT_WRONG;
     }
     tell_sending(account,
                  account->inquiry->is_refusing ? BACKGROUND : CAME_BEFORE,

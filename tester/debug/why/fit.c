@@ -21,6 +21,9 @@ enum {
         5, /* with more items, each would get only one line of code */
 };
 
+enum { PAIR = 2, FEW = 3 }; /* quotes of an item */
+enum { BEST_CONDITION = 1, ALL_CONDITIONS = (1 << CONDITIONS_MAX) - 1 };
+
 struct page {
     const struct retold *steps;
     const struct explanation *explanation;
@@ -324,22 +327,53 @@ static void add_items(struct page *page, enum part part)
     }
 }
 
-/* Is its share of the passing runs at most half of that of the failing ones? */
-static bool is_clear(const struct conditions *all, size_t number)
+/* By what factor a condition's way is more common in failing runs. */
+enum { CLEAR = 2, STRIKING = 5 };
+
+static bool has_factor(const struct conditions *all, size_t number,
+                       uint32_t factor)
 {
     struct run_counts took = all->at[number].took;
-    return 2 * took.passing * all->runs.failing <=
+    return factor * took.passing * all->runs.failing <=
            took.failing * all->runs.passing;
 }
 
-enum which { ONLY_CLEAR, ALSO_WEAK };
-
-static void add_conditions(struct page *page, size_t most, enum which which)
+static bool quotes_function(const struct page *page, const struct quote *quote)
 {
-    const struct conditions *all = &page->explanation->conditions;
-    for (size_t i = 0; i < all->count && i < most; i++) {
-        if (!page->has_condition[i] &&
-            (which == ALSO_WEAK || is_clear(all, i))) {
+    for (size_t i = 0; i < page->explanation->item_count; i++) {
+        if (has_function(&page->items[i], &page->explanation->items[i].excerpt,
+                         quote)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The conditions that may displace quotes, as bits: those that are clear, and
+ * in a function that the first wrong moments would not show anyway. */
+static unsigned urgent_conditions(struct page without)
+{
+    const struct conditions *all = &without.explanation->conditions;
+    unsigned urgent = 0;
+    if (all->count == 0) {
+        return 0;
+    }
+
+    add_items(&without, WENT_WRONG);
+    add_quotes(&without, LEADS_TO_EVENT, PAIR);
+    for (size_t i = 0; i < all->count; i++) {
+        if (has_factor(all, i, CLEAR) &&
+            !quotes_function(&without, &all->at[i].quote)) {
+            urgent |= 1U << i;
+        }
+    }
+    return urgent;
+}
+
+static void add_conditions(struct page *page, unsigned wanted)
+{
+    for (size_t i = 0; i < page->explanation->conditions.count; i++) {
+        if (!page->has_condition[i] && (wanted >> i & 1)) {
             page->has_condition[i] = true;
             page->has_condition[i] = fits(page);
         }
@@ -348,19 +382,21 @@ static void add_conditions(struct page *page, size_t most, enum which which)
 
 static void choose(struct page *page)
 {
-    enum { FEW = 3 };
-
     choose_steps(page);
-    if (page->explanation->conditions.count > 0 &&
-        page->explanation->item_count > 0) {
+
+    unsigned urgent = urgent_conditions(*page);
+    if ((urgent & BEST_CONDITION) && page->explanation->item_count > 0 &&
+        has_factor(&page->explanation->conditions, 0, STRIKING)) {
         add_item(page, 0);
+        add_conditions(page, BEST_CONDITION);
     }
-    add_conditions(page, 1, ONLY_CLEAR);
     add_items(page, WENT_WRONG);
-    add_conditions(page, CONDITIONS_MAX, ONLY_CLEAR);
+    add_quotes(page, LEADS_TO_EVENT, PAIR);
+    add_conditions(page, urgent);
+
     add_quotes(page, LEADS_TO_EVENT, FEW);
     add_items(page, CAME_BEFORE);
-    add_conditions(page, CONDITIONS_MAX, ALSO_WEAK);
+    add_conditions(page, ALL_CONDITIONS);
     add_quotes(page, LEADS_TO_EVENT, QUOTES_MAX);
     add_items(page, BACKGROUND);
     add_quotes(page, RAN_BESIDE, QUOTES_MAX);

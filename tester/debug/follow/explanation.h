@@ -86,6 +86,7 @@ struct conditions {
 /* Large: not for the stack. */
 struct explanation {
     char heading[SENTENCE_BYTES];
+    bool is_of_cost; /* a course's rule about traffic or latency was broken */
     bool has_faults;
     struct steps faults; /* the last ones before the operation that failed */
     size_t item_count;

@@ -227,6 +227,7 @@ void follow_run(struct followed_run run, const struct inquiry *inquiry,
     } else if (sources.code && take_survey(&survey, &run)) {
         to->faults = survey.faults;
         to->has_faults = true;
+        to->is_of_cost = survey.subject.role == SUBJECT_COST;
         survey.question =
             inquiry->kind == INTO_SERVICE ? survey.question : ASKS_NOTHING;
         follow(&run, &survey, inquiry, &sources, to);

@@ -143,17 +143,6 @@ static void tell_restart(struct account *account, uint32_t turn)
     struct text text =
         account_turn(account, CAME_BEFORE, aim_at_restoring(make, 0));
     text_put(&text, "had only what it had saved");
-    /* Where the same thread function has taken up its work. */
-    for (uint32_t i = make; turn_at(facts, turn)->kind == TURN_THREAD &&
-                            i < facts->trace->turns.count;
-         i++) {
-        if (turn_at(facts, i)->thread == turn_at(facts, turn)->thread) {
-            text = account_turn(account, WENT_WRONG,
-                                (struct aim){i, .style = AIM_DATA});
-            text_put(&text, "began again");
-            return;
-        }
-    }
 }
 
 /* The caller decides from the outcome what to send next, often after a sleep.

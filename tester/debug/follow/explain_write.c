@@ -3,8 +3,6 @@
  *
  * A distinctive value is followed by its bytes, which needs no names. Any other
  * is followed through the entries and handlers of its requests. */
-#include <inttypes.h>
-
 #include "tester/debug/follow/account.h"
 #include "tester/debug/follow/whereabouts.h"
 
@@ -281,34 +279,6 @@ static bool was_anywhere(const struct facts *facts, uint32_t order)
     return i < facts->trace->writes.count && write_at(facts, i)->order < order;
 }
 
-/* The server that answered the get may have got a snapshot in place of an
- * entry.
- */
-static bool tell_skipped(struct search *search, uint32_t entry)
-{
-    const struct facts *facts = search->facts;
-    uint32_t reader = call_at(facts, search->read)->handler;
-    uint64_t index = turn_at(facts, entry)->index;
-    for (uint32_t i = 1; i < reader && life_of(facts, reader)->group ==
-                                           life_of(facts, entry)->group;
-         i++) {
-        const struct turn *turn = turn_at(facts, i);
-        if (turn->host != turn_at(facts, reader)->host || turn->index < index ||
-            (turn->kind != TURN_ENTRY && turn->kind != TURN_SNAPSHOT)) {
-            continue;
-        }
-        if (turn->kind == TURN_SNAPSHOT) {
-            struct text text =
-                account_turn(search->account, WENT_WRONG,
-                             aim_at_restoring(i, search->account->store_field));
-            text_put(&text, "skipped entry %" PRIu64 ", and ", index);
-            put_effects(&text, facts, i);
-        }
-        return turn->kind == TURN_SNAPSHOT;
-    }
-    return false;
-}
-
 /* Without its bytes, a write is followed to the variable that it has changed.
  */
 static void tell_execution(struct search *search)
@@ -316,14 +286,13 @@ static void tell_execution(struct search *search)
     const struct facts *facts = search->facts;
     uint32_t turn = first_execution(search), stored = 0;
     bool is_entry = turn_at(facts, turn)->kind == TURN_ENTRY;
-    bool is_skipped = is_entry && tell_skipped(search, turn);
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         uint32_t write = facts->effects.at[i].after;
         bool is_store =
             cell_of(facts, write)->field == search->account->store_field;
         if (is_store && write_at(facts, write)->turn == turn) {
             stored = write;
-        } else if (stored > 0 && !is_skipped &&
+        } else if (stored > 0 &&
                    write_at(facts, write)->cell ==
                        write_at(facts, stored)->cell &&
                    write_at(facts, write)->at <=

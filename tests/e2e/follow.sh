@@ -24,7 +24,8 @@ write_draft() {
     if [ "${design:-}" = learner ]; then
         cp "$root/tests/plugins/learner/$1.c" "$draft"
     elif [ "$1" = raft ]; then
-        cp "$root/tests/plugins/compact/raft.c" "$draft"
+        # Like most students' leaders, this one repeats its entries until they are acknowledged.
+        sed -E '/^static void send_to\(/,/^}/s/peer->next_index = .*//' "$root/$compact" >"$draft/raft.c"
     elif [ -d "$root/course/labs/$1/solution" ]; then
         cp "$root/course/labs/$1"/solution/* "$draft"
         [ -z "${design:-}" ] || patch -s -p5 -d "$draft" -i "$root/course/labs/$1/mutants/right/$design.patch"

@@ -11,23 +11,13 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 . tests/support/screens.sh
 . tests/support/why.sh
-compact=tests/plugins/compact/raft.c
-
-# plant <patch in tests/data/> <source...>
-plant() {
-    rm -rf "$draft" && mkdir "$draft" && (cd "$root" && cp "${@:2}" "$scratch/$draft")
-    holds "$1 is planted" patch -s --no-backup-if-mismatch -d "$draft" -i "$root/tests/data/$1.patch"
-}
-
-# plant_in_design <lab> <bug> [source...]
-plant_in_design() { plant "why/$1-$2" "$root/tests/designs/$1"/*.c "${@:3}"; }
 
 # picture_opens_at <regular expression>
 picture_opens_at() { holds "its picture opens at '$1'" grep -qE "\"mark\":\"$1" why.html; }
 
 # ---- A crash has its callers
 
-plant why/crash-in-helper $compact
+plant_patch why/crash-in-helper $compact
 sed -i '1s/.*/#define __FILE__ "raft.c" \/*/' "$draft/raft.c"
 explain TestBasicAgree2B --seed 1
 marks 'LAB_ASSERT(index > rf->saved.base_index);'
@@ -37,7 +27,7 @@ screen_is why/raft-crash-in-helper
 
 # ---- A stall has its last repetition, or its sleeping thread
 
-plant why/heartbeat-replies-ignored $compact
+plant_patch why/heartbeat-replies-ignored $compact
 explain TestContractIdleCatchUp --seed 1
 quotes 'if (ok && call->args.entries_count > 0'
 marks_only 0
@@ -86,7 +76,7 @@ screen_is why/shardkv1-publishes-again
 
 # ---- A repeated write has the two requests that were executed
 
-plant why/new-number-after-refusal tests/plugins/shards/pulling.c
+plant_patch why/new-number-after-refusal tests/plugins/shards/pulling.c
 sources=("$draft/pulling.c" "$root"/{$compact,shardkv/shard.c} "$root"/shardctrler/*.c)
 for file in "$root"/kvraft/*.c; do
     [[ $file == */server.c || $file == */clerk.c ]] || sources+=("$file")
@@ -103,7 +93,7 @@ screen_is why/shardkv-new-number-after-refusal
 
 # ---- Crashes, continued
 
-plant verdicts/crash-after-delay $compact
+plant_patch verdicts/crash-after-delay $compact
 sed -i '1s/.*/#define __FILE__ "raft.c" \/*/' "$draft/raft.c"
 explain TestStrictGapsInAcknowledgements --seed 1
 marks 'LAB_ASSERT(index <= last_index(rf));'
@@ -112,7 +102,7 @@ quotes 'pthread_mutex_unlock(&rf->mu);'
 screen_is why/raft-crash-after-delay
 
 if needs "${CXX:-c++}"; then
-    plant why/lambda-keeps-local tests/zoo/objects/raft.cpp
+    plant_patch why/lambda-keeps-local tests/zoo/objects/raft.cpp
     explain TestManyElections2A --seed 1
     has 'whose function has returned'
     marks 'if (++votes > config.count / 2)'
@@ -122,20 +112,20 @@ fi
 
 # ---- Stalls, continued
 
-plant why/commits-only-new-entries $compact
+plant_patch why/commits-only-new-entries $compact
 explain TestEpisodeWholeLogs --seed 1
 quotes 'uint64_t last_new = rf->last_new;'
 marks_only 0
 screen_is why/raft-commits-only-new-entries
 
-plant why/acknowledges-newer-snapshot $compact
+plant_patch why/acknowledges-newer-snapshot $compact
 explain TestStrictSnapshotWhileSending --seed 1
 has 'in send_snapshot\(\), changed peers\[2\].match_index from 15 to 17'
 quotes 'if (next <= peer->match_index)'
 marks_only 0
 screen_is why/raft-acknowledges-newer-snapshot
 
-plant verdicts/leaders-keep-falling $compact
+plant_patch verdicts/leaders-keep-falling $compact
 cp "$root/tests/data/verdicts/lag.json" .
 explain lag.json --seed 1
 has 'no leader stayed'
@@ -158,7 +148,7 @@ screen_is why/shardkv1-stale-delete
 
 # ---- Traffic has its counts, and a large message
 
-plant why/gossip-without-acknowledgements "$root"/course/labs/gossip/solution/*.c
+plant_patch why/gossip-without-acknowledgements "$root"/course/labs/gossip/solution/*.c
 explain TestGossipOnlyNews --seed 1 --lab gossip
 has 'Push: [0-9]+ calls, [0-9]{9} bytes in requests'
 has 'to server [0-9], in [0-9]{6} bytes'
@@ -170,7 +160,7 @@ screen_is why/gossip-without-acknowledgements
 # ---- When the time ends, it prints what it has
 
 # The compiler of the build with lines never ends, on a machine of any speed.
-plant why/heartbeat-replies-ignored $compact
+plant_patch why/heartbeat-replies-ignored $compact
 printf '#ifdef RAFTLAB_RACE\n%s\n#endif\n' \
     '__asm__(".rept 2000000\n.rept 2000000\n.endr\n.endr");' >>"$draft/raft.c"
 shows 1 'time ran out' why TestContractIdleCatchUp --seed 1 --impl "$draft" --seconds 8

@@ -9,10 +9,22 @@ cd "$scratch" || exit 2
 # The length of the last command decides how many rows the code gets.
 ln -s "$lab" raftlab && lab=./raftlab
 
+compact=tests/plugins/compact/raft.c
+
+# plant_patch <patch in tests/data/> <source...>
+plant_patch() {
+    rm -rf "$draft" && mkdir "$draft" && (cd "$root" && cp "${@:2}" "$scratch/$draft")
+    holds "$1 is planted" patch -s --no-backup-if-mismatch -d "$draft" -i "$root/tests/data/$1.patch"
+}
+
+# plant_in_design <lab> <bug> [source...]
+plant_in_design() { plant_patch "why/$1-$2" "$root/tests/designs/$1"/*.c "${@:3}"; }
+
 # Prints the file, the line and the first row of each statement on the screen, without
 # the values that follow it.
 quoted_rows() {
     awk '/^      in .*\(\), [a-z0-9_.]+:$/ { file = substr($NF, 1, length($NF) - 1) }
+        /^  in .*\(\), [a-z0-9_.]+: [0-9]/ { file = $0; sub(/^.*\(\), /, "", file); sub(/:.*/, "", file) }
         /^[> ] +(\.\.)?[0-9]+ \| / {
             text = $0
             sub(/^[^|]*\| +/, "", text)

@@ -273,7 +273,7 @@ static void print_failures(const struct terms *terms, const json_t *tests)
             print_message(terms, json_array_get(tests, i));
         }
         if (count > 1) {
-            printf("  %.0f tests fail for this reason\n", count);
+            printf("  %.0f tests fail in this way\n", count);
         }
         json_object_del(counts, cause);
     }

@@ -46,9 +46,10 @@ bool lacks_progress(enum verdict_kind kind, const char *name)
     const struct rule *rule = rule_of(kind, name);
     bool is_cost =
         rule->symptom == TOO_MANY_MESSAGES || rule->symptom == TOO_LARGE;
+    bool is_unwanted_event = rule_is(rule, OWN_DEMAND) && !rule_is(rule, STUCK);
 
     return (kind == VERDICT_FAIL || kind == VERDICT_TIMEOUT) &&
-           !rule_is(rule, SAFETY) && !is_cost &&
+           !rule_is(rule, SAFETY) && !is_cost && !is_unwanted_event &&
            (rule_is(rule, STUCK) || rule_is(rule, TIMING));
 }
 

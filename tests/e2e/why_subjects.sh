@@ -40,6 +40,7 @@ plant_patch why/always-truncates $compact
 explain TestStrictLateAppend --seed 1 --lab-state=warn
 has 'changed saved\.log'
 quotes 'log_cut_after(rf, args->prev_log_index);'
+marks_only 0
 screen_is why/raft-always-truncates
 
 # A block that only jumps into a loop has no hook of its own.

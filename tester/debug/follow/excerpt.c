@@ -313,10 +313,8 @@ static enum bearing bearing_of(const struct reading *in, size_t number)
         quote->statement.kind == STATEMENT_UNLOCK) {
         return IS_INCIDENTAL;
     }
-    /* A forbidden save or delivery passes on what its turn has changed. */
-    bool changes_for_step = in->aim.row && in->aim.is_damage &&
-                            frame->is_on_path && tally->changes_state &&
-                            !tally->calls_anchor;
+    bool changes_for_step = in->aim.shows_changes && frame->is_on_path &&
+                            tally->changes_state && !tally->calls_anchor;
     if (tally->uses_field || packs || changes_for_step ||
         (!tally->changes_state && fills_member(text, in->aim.message))) {
         return SUPPLIES_DATA;

@@ -21,8 +21,9 @@ struct aim {
     const char *message;        /* that the turn fills in; may be NULL */
     const struct code_row *row; /* the anchor, if only its line is known */
     bool is_write;              /* the anchor is a change of a variable */
-    bool is_execution; /* of an entry, in which only replicated state counts */
-    bool is_damage;    /* the trace proves that the anchor did the damage */
+    bool is_execution;  /* of an entry, in which only replicated state counts */
+    bool is_damage;     /* the trace proves that the anchor did the damage */
+    bool shows_changes; /* the anchor passes on what the turn has changed */
 };
 
 /* The excerpt is empty unless the trace has the turn's moves. It has a mark

@@ -163,8 +163,8 @@ static uint32_t sent_at(const struct facts *facts, uint32_t turn, uint64_t at)
 }
 
 /* The place of a mistake is where the tester has noticed it. That is the step
- * itself if it delivers an entry or saves, but not if it only reports the
- * state. */
+ * itself only if it delivers an entry. A save may merely be the last one before
+ * a wrong reply. */
 static struct aim aim_at_step(const struct account *account, uint32_t turn)
 {
     const struct inquiry *inquiry = account->inquiry;
@@ -176,8 +176,9 @@ static struct aim aim_at_step(const struct account *account, uint32_t turn)
     if (aim.row && inquiry->kind == INTO_MISTAKE && !inquiry->is_assumed) {
         struct statement step =
             statement_at(account->sources, aim.row->file, aim.row->line);
-        aim.is_damage = has_word(step.text, "apply_put") ||
-                        strstr(step.text, "persister_save");
+        aim.is_damage = has_word(step.text, "apply_put");
+        aim.shows_changes =
+            aim.is_damage || strstr(step.text, "persister_save");
     }
     return aim;
 }

@@ -25,7 +25,7 @@ PARTIAL_TEST(TestPartialStepDown,
     int leader = full_begin(c);
     isolate(c, SERVER(leader));
     sleep_ms(STEP_DOWN_MS);
-    REQUIRE(c, !state_of(c, leader).is_leader,
+    REQUIRE(concerning(c, leader), !state_of(c, leader).is_leader,
             "a leader without a quorum steps down",
             "server %d still leads after it has heard from nobody for 4 s",
             leader);
@@ -42,7 +42,8 @@ PARTIAL_TEST(TestPartialRejoin,
     isolate(c, SERVER(follower));
     sleep_ms(10000);
     uint64_t later = state_of(c, follower).term;
-    REQUIRE(c, later == term, "a server that cannot win raises no term",
+    REQUIRE(concerning(c, follower), later == term,
+            "a server that cannot win raises no term",
             "server %d went from term %" PRIu64 " to term %" PRIu64
             " while it could reach nobody",
             follower, term, later);
@@ -141,7 +142,7 @@ PARTIAL_TEST(TestPartialShortLog,
     open_all_links(c);
     for (int ms = 0; ms < 2 * STAND_MS && state_of(c, voter).term == term;
          ms += REACTION_MS) {
-        REQUIRE(c, state_of(c, behind).term <= term,
+        REQUIRE(concerning(c, behind), state_of(c, behind).term <= term,
                 "a server that cannot win raises no term",
                 "server %d raised its term although it lacks a committed "
                 "entry\nit could reach only server %d, which has that entry",

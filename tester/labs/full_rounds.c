@@ -270,7 +270,8 @@ static void demand_step_down(struct cluster *c)
 {
     int leader = await_lasting_leader(c);
     unsigned voters = (unsigned)members_now(c).voters, away = 0;
-    REQUIRE(c, is_in(voters, leader), "a removed leader steps down",
+    REQUIRE(concerning(c, leader), is_in(voters, leader),
+            "a removed leader steps down",
             "server %d still leads 4 s after its removal was committed",
             leader);
     if (other_voters(c, leader) == 0) {
@@ -282,7 +283,7 @@ static void demand_step_down(struct cluster *c)
     }
     test_partition(c, away);
     sleep_ms(STEP_DOWN_MS);
-    REQUIRE(c, !state_of(c, leader).is_leader,
+    REQUIRE(concerning(c, leader), !state_of(c, leader).is_leader,
             "a leader without a quorum steps down",
             "server %d still leads after it has heard from no majority of the "
             "voters for 4 s",

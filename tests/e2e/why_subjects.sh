@@ -123,6 +123,8 @@ rm -rf "$draft" && mkdir "$draft"
     sed 's/PATIENCE_MS = 1000/PATIENCE_MS = 9000/' >"$draft/raft.c"
 explain TestPartialStepDown --seed 1 --lab fullraft
 has_no '=pre_vote'
+has 'server 0 still leads'
+has_no ' s server [12], '
 screen_is why/fullraft-steps-down-late
 
 # This run takes minutes. How far it gets depends on the machine, so no screen is stored.

@@ -39,6 +39,12 @@ void cluster_fail(struct cluster *c, const char *rule, const char *format, ...)
     lab_fail(c->lab, rule, sentence);
 }
 
+struct cluster *concerning(struct cluster *c, int server)
+{
+    c->lab->verdict->blamed = server + 1;
+    return c;
+}
+
 void note(struct cluster *c, const char *format, ...)
 {
     char text[256];

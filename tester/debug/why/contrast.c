@@ -149,9 +149,9 @@ static void put_way(struct text *to, const struct code_map *code,
     next += next->inherits && block_last_row(code, branch.to) > next;
     if (next->inherits || next->line == 0 || next->file != statement->file ||
         is_in(statement, next)) {
-        text_put(to, "one outcome%s", tests > 1 ? " of a part" : "");
+        text_put(to, "one of its branches");
     } else {
-        text_put(to, "%sled to line %u", tests > 1 ? "a part " : "",
+        text_put(to, "%s branch to line %u", tests > 1 ? "a" : "the",
                  next->line);
     }
 }

@@ -471,7 +471,8 @@ void recorder_begin(const void *plan, int fd)
     observe_direct = recording.trace ? recording_hear_rpc : NULL;
     if (recording.plan.first_step != UINT64_MAX) {
         sim_probe_set((struct sim_probe){
-            on_pause, recording.plan.with_lines ? on_move : NULL,
-            recording.trace ? on_spawn : NULL});
+            .pause = on_pause,
+            .move = recording.plan.with_lines ? on_move : NULL,
+            .spawn = recording.trace ? on_spawn : NULL});
     }
 }

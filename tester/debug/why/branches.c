@@ -20,6 +20,7 @@ enum {
     BYTES_PER_STEP = 256,
     REPEATED_WORK = 1000000,
     RUN_CPU_S = 20,
+    RECENT_BLOCKS = 2048,
 };
 
 struct plan {
@@ -58,8 +59,10 @@ bool block_tests(const struct code_map *code, uint32_t block)
 /* ---- In the process of the run -------------------------------------------*/
 
 struct block {
-    bool is_known, is_own, is_entry;
+    uintptr_t pc; /* 0: not looked up yet */
+    bool is_own, is_entry;
     uint16_t row, function;
+    uint32_t came_from[2]; /* 1 + blocks whose branches here are noted */
 };
 
 static struct {
@@ -68,6 +71,8 @@ static struct {
     struct number_map blocks;  /* by address */
     struct number_map threads; /* for each function, 1 + its latest block */
     struct number_map taken;   /* by branch_key() */
+    struct block *recent[RECENT_BLOCKS]; /* a cache of `blocks` */
+    uint32_t thread, *latest; /* the entry of `threads` that was used last */
     uint64_t block_count, bytes;
     bool is_over;
 } run;
@@ -107,7 +112,7 @@ static struct block block_at(uintptr_t pc)
     const struct code_map *code = run.plan.code;
     uint32_t count = code_rows_up_to(code, sim_probe_offset(pc - 1));
     if (count == 0 || !block_last_row(code, count - 1)) {
-        return (struct block){.is_known = true};
+        return (struct block){.pc = pc};
     }
 
     /* Only the function's prologue lies before its first hook. */
@@ -117,7 +122,32 @@ static struct block block_at(uintptr_t pc)
         before--;
     }
     bool is_entry = before == 0 || code->rows[before - 1].function != function;
-    return (struct block){true, true, is_entry, (uint16_t)row, function};
+    return (struct block){pc, true, is_entry, (uint16_t)row, function, {0}};
+}
+
+static struct block *find_block(uintptr_t pc)
+{
+    struct block **recent = &run.recent[pc / 8 % RECENT_BLOCKS];
+    if (!*recent || (*recent)->pc != pc) {
+        *recent = number_map_get(&run.blocks, pc, sizeof(**recent));
+    }
+    if ((*recent)->pc == 0) {
+        **recent = block_at(pc);
+    }
+    return *recent;
+}
+
+static uint32_t *latest_blocks(void)
+{
+    /* The low half of an id is a slot, which later threads use again. */
+    uint32_t thread = (uint32_t)sim_thread_id();
+    if (!run.latest || run.thread != thread) {
+        run.thread = thread;
+        run.latest =
+            number_map_get(&run.threads, thread,
+                           run.plan.code->function_count * sizeof(*run.latest));
+    }
+    return run.latest;
 }
 
 static void take(struct branch branch)
@@ -138,9 +168,10 @@ static void take(struct branch branch)
 static void on_move(enum sim_move move, uintptr_t pc, const void *address,
                     size_t size)
 {
+    (void)move;
     (void)address;
     (void)size;
-    if (move != SIM_BRANCHES || run.is_over) {
+    if (run.is_over) {
         return;
     }
 
@@ -149,23 +180,19 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
         abandon();
     }
 
-    struct block *block = number_map_get(&run.blocks, pc, sizeof(*block));
-    if (!block->is_known) {
-        *block = block_at(pc);
-    }
+    struct block *block = find_block(pc);
     if (!block->is_own) {
         return;
     }
 
-    /* The low half of an id is a slot, which later threads use again. */
-    uint32_t *latest =
-        number_map_get(&run.threads, (uint32_t)sim_thread_id(),
-                       run.plan.code->function_count * sizeof(*latest));
-    if (!block->is_entry && latest[block->function] > 0) {
-        take((struct branch){(uint16_t)(latest[block->function] - 1),
-                             block->row});
+    uint32_t *latest = &latest_blocks()[block->function];
+    if (!block->is_entry && *latest > 0 && *latest != block->came_from[0] &&
+        *latest != block->came_from[1]) {
+        take((struct branch){(uint16_t)(*latest - 1), block->row});
+        block->came_from[1] = block->came_from[0];
+        block->came_from[0] = *latest;
     }
-    latest[block->function] = block->row + 1U;
+    *latest = block->row + 1U;
 }
 
 static void hear(void *context, const struct event *event)
@@ -200,7 +227,7 @@ static void record(const struct runner_job *job, struct verdict *verdict,
     run.plan = *(const struct plan *)context;
     run.found = lab_xcalloc(1, sizeof(*run.found));
     observe(hear, NULL);
-    sim_probe_set((struct sim_probe){.move = on_move});
+    sim_probe_set((struct sim_probe){.move = on_move, .only_branches = true});
     lab_test_run(job->test, &untaped, verdict);
 }
 

@@ -9,8 +9,7 @@
 static int turns_at(uint64_t seed, int count)
 {
     LAB_ASSERT(count > 0);
-    uint64_t size = (uint64_t)count;
-    return (int)((seed % size + size - 1) % size);
+    return seed == 0 ? count - 1 : (int)((seed - 1) % (uint64_t)count);
 }
 
 int rotation_at(const struct lab_test *test, uint64_t seed)

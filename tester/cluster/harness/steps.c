@@ -3,7 +3,9 @@
 #include "tester/cluster/harness/steps.h"
 
 #include <inttypes.h>
+#include <limits.h>
 #include <math.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -26,15 +28,25 @@ static const struct step_type types[] = {
     {.kind = STEP_KINDS, .name = ""},
 };
 
-/* Every step of every run comes here, and the first letters mostly tell. */
+/* Every step of every run comes here, so the last row that was found for a name
+ * of the same length and initial is tried first. */
 const struct step_type *step_type_of(const char *name)
 {
-    const struct step_type *type = types;
+    static atomic_uchar rows[256];
+    _Static_assert(STEP_KINDS <= UCHAR_MAX, "a byte holds a row");
+    atomic_uchar *row = &rows[(13 * strlen(name) + (uint8_t)name[0]) % 256];
+
+    const struct step_type *type = &types[*row];
+    if (strcmp(name, type->name) == 0) {
+        return type;
+    }
+
+    type = types;
     while (type->kind != STEP_KINDS &&
-           (name[0] != type->name[0] || name[1] != type->name[1] ||
-            strcmp(name, type->name) != 0)) {
+           (name[0] != type->name[0] || strcmp(name, type->name) != 0)) {
         type++;
     }
+    *row = (unsigned char)type->kind;
     return type;
 }
 

@@ -28,7 +28,8 @@ _Noreturn void cluster_fail(struct cluster *c, const char *rule,
     __attribute__((format(printf, 3, 4)));
 
 /* Note that the failure which follows is about this server's own conduct, so
- * that `why` starts there. Returns c, for use as the first argument above. */
+ * that `why` starts there; -1: none. Returns c, for use as the first argument
+ * above. */
 struct cluster *concerning(struct cluster *c, int server);
 
 /* Report something worth knowing, which fails nothing. */

@@ -70,8 +70,8 @@ static void await_commit(struct cluster *c, const struct watch *watch,
     }
 
     scenario_enter(c, watch->at);
-    c->lab->verdict->blamed = __builtin_ffs((int)behind);
-    cluster_fail(c, "your demand for commits",
+    cluster_fail(concerning(c, __builtin_ffs((int)behind) - 1),
+                 "your demand for commits",
                  "%s applied %s entry after index %" PRIu64
                  " from %.3f s to %.3f s" OWN_DEMAND,
                  names_of(behind).text, behind ? "no" : "an", known,
@@ -107,8 +107,7 @@ static void watch_role(struct cluster *c, void *argument)
         if (state.is_leader && (!first.is_leader || state.term > first.term) &&
             sim_now() <= watch->ends && !is_waived) {
             scenario_enter(c, watch->at);
-            c->lab->verdict->blamed = server + 1;
-            cluster_fail(c, "your demand for no new leader",
+            cluster_fail(concerning(c, server), "your demand for no new leader",
                          "server %d was elected in term %" PRIu64
                          " between %.3f s and %.3f s" OWN_DEMAND,
                          server, state.term, seconds(watch->begins),

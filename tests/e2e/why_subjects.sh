@@ -63,7 +63,7 @@ sed -i 's/^    rf->votes = 1;/&\n    if (rf->config.count == 1) {\n        rf->v
 stuck=(why TestContractOneServer --seed 1 --time-limit 2 --impl "$draft" --course course --seconds 3600)
 course_with visible # its three tests get three seeds each, and the failing test no other
 shows 1 'in stand_for_election\(\), raft.c: 1 of 1 failing and 0 of 9 passing' "${stuck[@]}"
-has "== 1\\)  // the branch to line $(grep -n '^        rf->votes = 0;' "$draft/raft.c" | cut -d : -f 1)\$"
+has "== 1\\)  // branch to line $(grep -n '^        rf->votes = 0;' "$draft/raft.c" | cut -d : -f 1)\$"
 course_with after_published
 shows 1 '^Next' "${stuck[@]}"
 has_no ' passing'

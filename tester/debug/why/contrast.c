@@ -151,7 +151,7 @@ static void put_way(struct text *to, const struct code_map *code,
         is_in(statement, next)) {
         text_put(to, "one of its branches");
     } else {
-        text_put(to, "%s branch to line %u", tests > 1 ? "a" : "the",
+        text_put(to, "%sbranch to line %u", tests > 1 ? "one " : "",
                  next->line);
     }
 }

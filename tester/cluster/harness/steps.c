@@ -209,6 +209,17 @@ static void add(struct steps *steps, enum step_kind kind, int server)
     steps->kept[steps->count++ % STEPS_KEPT] = (struct step){now, bit, kind};
 }
 
+/* A partition replaces the one before it, so their sides must not be joined. */
+static void drop_partitions_of_this_go(struct steps *steps)
+{
+    for (size_t i = 0; i < STEPS_KEPT; i++) {
+        struct step *step = &steps->kept[i];
+        if (step->kind == STEP_PARTITION && sim_now() - step->at <= one_go) {
+            step->servers = 0;
+        }
+    }
+}
+
 /* Does the step change anything? */
 static bool is_news(struct steps *steps, enum step_kind kind, int server,
                     int64_t argument)
@@ -242,6 +253,10 @@ void steps_note(struct steps *steps, int servers, const struct step_type *type,
     bool joins =
         !splits && (kind == STEP_PARTITION || kind == STEP_CONNECT_ALL);
     bool heals = joins && (steps->is_split || steps->cut != 0);
+
+    if (splits) {
+        drop_partitions_of_this_go(steps);
+    }
     for (int i = 0; i < servers; i++) {
         if (heals || (splits && (side >> i & 1))) {
             steps->cut &= ~(UINT64_C(1) << i);

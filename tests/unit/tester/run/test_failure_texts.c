@@ -72,6 +72,25 @@ START_TEST(a_network_that_is_whole_is_not_connected_again)
 }
 END_TEST
 
+START_TEST(a_partition_replaces_one_of_the_same_go)
+{
+    const struct step_type *partition = step_type_of("partition");
+    char alone[sizeof(text)];
+
+    for (int last = 1; last < (1 << SERVERS) - 1; last++) {
+        steps = (struct steps){.count = 0};
+        steps_note(&steps, SERVERS, partition, -1, last);
+        steps_text(&steps, SERVERS, &gids, alone, sizeof(alone));
+
+        for (int first = 1; first < (1 << SERVERS) - 1; first++) {
+            steps_note(&steps, SERVERS, partition, -1, first);
+            steps_note(&steps, SERVERS, partition, -1, last);
+            expect_steps(alone);
+        }
+    }
+}
+END_TEST
+
 /* A verdict may have been overwritten by the code under test. */
 START_TEST(any_bytes_make_a_text)
 {
@@ -146,6 +165,7 @@ SUITE(tester_failure_texts)
     tcase_add_test(done, a_crash_a_start_and_a_connection_are_a_restart);
     tcase_add_test(done, servers_with_the_same_fate_are_named_together);
     tcase_add_test(done, a_network_that_is_whole_is_not_connected_again);
+    tcase_add_test(done, a_partition_replaces_one_of_the_same_go);
     tcase_add_test(done, any_bytes_make_a_text);
     suite_add_tcase(suite, done);
     TCase *values = tcase_create("values");

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "tester/debug/follow/account.h"
+#include "tester/util/server_names.h"
 
 enum {
     ROUNDS_MAX = 8,    /* that are told */
@@ -49,13 +50,8 @@ static void put_outcomes(struct text *to, const struct facts *facts,
         }
     }
     for (uint32_t k = 0; k < kinds; k++) {
-        text_put(to, k == 0 ? ", and got %s from server" : "; %s from",
-                 text_at(facts, replies[k]));
-        for (int i = 0; i < JOURNAL_SERVERS_MAX; i++) {
-            if (hosts[k] >> i & 1) {
-                text_put(to, " %d", i);
-            }
-        }
+        text_put(to, k == 0 ? ", and got %s from %s" : "; %s from %s",
+                 text_at(facts, replies[k]), names_of(hosts[k]).text);
     }
     text_put(to, "%s",
              kinds == 0 && !is_one_way(own) ? ", and got no reply" : "");

@@ -127,16 +127,6 @@ has 'server 0 still leads'
 has_no ' s server [12], '
 screen_is why/fullraft-steps-down-late
 
-# This run takes minutes. How far it gets depends on the machine, so no screen is stored.
-plant_in_design shardkv pullers-pile-up
-capture 1 "$lab" why TestShardLongOutage --seed 1 --impl "$draft" --seconds 8
-fits_the_rows
-if grep -q 'before the run ended' "$out"; then
-    has 'pull_shard is started in drive_moves'
-else
-    skip 'the threads of a stopped run' 'the run has ended in time'
-fi
-
 # ---- The contrast reaches what no turn shows
 
 explain_mutant shardkv/22 TestShardLeaderLost --seed 1

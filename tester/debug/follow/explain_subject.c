@@ -177,6 +177,25 @@ static uint32_t last_direct(const struct facts *facts, uint32_t before)
     return 0;
 }
 
+/* What the thread of a turn did last, if it then fell silent. */
+static void tell_last_turn(struct account *account, uint32_t turn)
+{
+    enum { SILENCE_US = 5000000 };
+    const struct facts *facts = account->facts;
+    uint32_t last = turn;
+    for (uint32_t i = turn + 1; turn > 0 && i < facts->trace->turns.count;
+         i++) {
+        last = turn_at(facts, i)->previous == last ? i : last;
+    }
+    if (last != turn &&
+        turn_at(facts, last)->at + SILENCE_US < facts->trace->end) {
+        struct text text = account_turn(account, WENT_WRONG,
+                                        (struct aim){last, .style = AIM_DATA});
+        text_put(&text, "ran, but then not again until the end at %.3f s",
+                 (double)facts->trace->end / 1e6);
+    }
+}
+
 /* Has a message about the subject caused one of a variable's last changes? A
  * server that asks itself sends none. */
 static bool concerns_subject(const struct facts *facts, uint32_t write)
@@ -255,6 +274,9 @@ static void tell_number(struct account *account)
         tell_inputs(account, CAME_BEFORE, own->handler, 1);
     }
     tell_rounds_before(account, WENT_WRONG, last, ROUNDS_BEFORE, &told);
+    if (own->from < 0 && told.count > 0) {
+        tell_last_turn(account, aim_at_sending(facts, told.rounds[0]).turn);
+    }
     if (rival > 0) {
         /* What the later proposer was told is a result of what came before. */
         tell_inputs(account, BACKGROUND, told.handler, 1);

@@ -373,56 +373,13 @@ static void tell_lack(struct search *search)
 
 /* ---- A write that was repeated -------------------------------------------*/
 
-/* Without its bytes, a repeat shows as two of the write's requests that both
- * change the store. */
-static void tell_executions(struct search *search)
-{
-    const struct facts *facts = search->facts;
-    uint32_t first = 0;
-    for (uint32_t i = 0; i < facts->effects.count; i++) {
-        uint32_t write = facts->effects.at[i].after;
-        uint32_t turn = write_at(facts, write)->turn;
-        if (cell_of(facts, write)->field != search->account->store_field ||
-            !is_request_of(facts, cause_of(facts, turn), search->write)) {
-            continue;
-        }
-        first = first > 0 ? first : write;
-        if (starter_of(facts, turn) !=
-            starter_of(facts, write_at(facts, first)->turn)) {
-            struct text text = account_turn(search->account, WENT_WRONG,
-                                            aim_at_guards(facts, write));
-            text_put(&text, "executed the write again, and changed ");
-            put_effect(&text, facts, facts->effects.at[i]);
-            text = account_turn(search->account, CAME_BEFORE,
-                                aim_at_guards(facts, first));
-            text_put(&text, "executed the write");
-            tell_changed_request(search->account, search->write,
-                                 cause_of(facts, write_at(facts, first)->turn),
-                                 cause_of(facts, turn));
-            tell_inputs(search->account, CAME_BEFORE, turn, 1);
-            return;
-        }
-    }
-    /* The store is not visible, so show the log's last copy of the write. */
-    for (uint32_t i = worker_of(facts, search->read); i-- > 1;) {
-        if (turn_at(facts, i)->kind == TURN_ENTRY &&
-            is_request_of(facts, cause_of(facts, i), search->write)) {
-            struct text text = account_turn(search->account, WENT_WRONG,
-                                            (struct aim){.turn = i});
-            text_put(&text, "got the last copy of the write before the get");
-            break;
-        }
-    }
-    tell_get(search, CAME_BEFORE);
-}
-
 static void tell_repeat(struct search *search)
 {
     const struct facts *facts = search->facts;
     const struct whereabout *again =
         whereabout_first(&search->places, STORED_AGAIN, ANY_GROUP);
     if (!again) {
-        tell_executions(search);
+        tell_get(search, WENT_WRONG);
         return;
     }
     uint32_t order = write_at(facts, again->write)->order;

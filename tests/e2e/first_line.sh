@@ -142,7 +142,7 @@ tells 1 '^  also found: .* in send_append \(.*raft.c:376\)' why TestBasicAgree2B
 plant causes/283
 tells 0 '^  but .* by a snapshot, but kept the entries after it' why TestStrictSnapshotOverConflict
 plant causes/29
-tells 1 '^  that mistake became visible in raft_make \(.*make.c:[0-9]+\)' why TestPersist12C --seconds 3600
+tells 1 '^  the mistake became visible in raft_make \(.*make.c:[0-9]+\)' why TestPersist12C --seconds 3600
 plant blind/08
 for command in why shrink; do
     all=(--verbose)

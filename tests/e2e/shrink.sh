@@ -47,14 +47,14 @@ shows 2 'Not a directory' test "${failing[@]}" --explain "$file"
 shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
 
 # ---- Why ----
-shows 1 '^  that mistake became visible in .*handle_vote_request' \
+shows 1 '^  the mistake became visible in .*handle_vote_request' \
     why TestRejoin2B --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
 
 thorough || facts_exit
 
 shows 1 'becomes leader of term [0-9]+ without the entry' \
     why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
-has '^  that mistake became visible in .*handle_vote_request \(.*vote.c:[0-9]+\)'
+has '^  the mistake became visible in .*handle_vote_request \(.*vote.c:[0-9]+\)'
 grep -q 'was more up to date than the request' "$scratch/why.html"
 fact "the picture marks the cause" $?
 

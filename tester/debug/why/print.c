@@ -130,7 +130,7 @@ static void print_places(const struct evidence *evidence, FILE *to)
     if (!evidence_has_mistake(evidence)) {
         text_print_lines("  ", verdict->places, to);
     } else if (findings->place[0] != '\0') {
-        fprintf(to, "  that mistake became visible in %s\n", findings->place);
+        fprintf(to, "  the mistake became visible in %s\n", findings->place);
     }
 
     if (kind == INTO_CRASH && !verdict->places[0] && verdict->where[0]) {

@@ -133,7 +133,8 @@ function drawShard(frame, shard, y) {
 function drawGroups(frame) {
     return frame.run.groups.filter(group => frame.lanes.includes(group.first)).map(group => {
         const y = frame.y(group.first);
-        return svg('g', {class: 'group'}, frame.isMerged ? label(0, y + 4, groupName(group))
-            : [line(0, y - GROUPED_LANE / 2, frame.width, y - GROUPED_LANE / 2, 'aside'), label(frame.width, y + 4, groupName(group), 'halo right')]);
+        const name = group.gid && widthOf(groupName(group)) > LEFT ? `g${group.gid}` : groupName(group);
+        return svg('g', {class: 'group'}, frame.isMerged ? label(0, y + 4, name)
+            : [line(0, y - GROUPED_LANE / 2, frame.width, y - GROUPED_LANE / 2, 'aside'), label(frame.width, y + 4, name, 'halo right')]);
     });
 }

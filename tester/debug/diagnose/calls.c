@@ -82,17 +82,15 @@ static void check_appended(struct witness *w, int server,
         const struct logged *entry = disk_entry(&seen->disk, i + 1);
         copies += entry && entry->command == command;
     }
-
-    /* A surplus entry also changes the index of the next command. */
-    struct risk risk = to_entries_from(pending->last_before + 1);
-    risk.entries.last = disk_last(&seen->disk) + 1;
     if (copies > 1 && call->yes) {
-        lapse_in(w, server, "raft_start", risk,
+        lapse_in(w, server, "raft_start",
+                 to_entries_from(pending->last_before + 1),
                  "one call of raft_start() on server %d appended its command "
                  "%" PRIu64 " times",
                  server, copies);
     } else if (copies > 0 && !call->yes && !seen->has_led) {
-        lapse_in(w, server, "raft_start", risk,
+        lapse_in(w, server, "raft_start",
+                 to_entries_from(pending->last_before + 1),
                  "raft_start() on server %d appended its command to the log, "
                  "although that server was not the leader",
                  server);

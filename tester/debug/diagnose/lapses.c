@@ -204,8 +204,12 @@ static struct matter unfinished_in_group(const struct witness *w, int server)
 static struct matter matter_of(const struct witness *w, const struct rule *rule,
                                int server)
 {
-    struct matter matter = unfinished_in_group(w, server);
+    /* A command's index depends on every entry before it. */
+    if (rule == rule_built_in("commands get indexes 1, 2, 3, ...")) {
+        return (struct matter){server, NOTHING, {1, SO_FAR}};
+    }
 
+    struct matter matter = unfinished_in_group(w, server);
     if (run.is_by_event && rule_is(rule, SAFETY)) {
         if (!is_peer(w, run.checked.server, server)) {
             return (struct matter){server, NOTHING, NOTHING};

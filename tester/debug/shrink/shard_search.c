@@ -31,8 +31,18 @@ static struct {
     struct rated tried;
 } search;
 
-/* Tests with fewer servers cost less, and give a smaller picture. Those of the
- * rounds take snapshots, which the solution may not have written yet. */
+static int largest_group(const struct lab_test *test)
+{
+    int largest = 0;
+    for (const struct lab_groups *kind = test->groups; kind->count; kind++) {
+        largest = kind->servers > largest ? kind->servers : largest;
+    }
+    return largest;
+}
+
+/* Tests with fewer servers cost less, and give a smaller picture, unless one of
+ * their groups is larger. Those of the rounds take snapshots, which the
+ * solution may not have written yet. */
 static void find_stages(const struct lab_test *failing, bool any_test)
 {
     size_t count;
@@ -46,6 +56,7 @@ static void find_stages(const struct lab_test *failing, bool any_test)
         if (test->service == failing->service && like_is_sharded(test) &&
             test->any_limit && !test->scenario &&
             test->servers < failing->servers &&
+            largest_group(test) <= largest_group(failing) &&
             __builtin_popcount(like_holders(test)) > 1 &&
             search.stage_count < STAGES_MAX) {
             search.stages[search.stage_count++] = test;

@@ -15,8 +15,10 @@
 #include "sim/plugin.h"
 #include "sim/snapshot.h"
 #include "tester/cluster/harness/impl.h"
+#include "tester/cluster/scenario/rotated.h"
 #include "tester/run/cage/cage.h"
 #include "tester/run/cage/survey.h"
+#include "tester/run/intake/names.h"
 #include "tester/run/judge/judge.h"
 #include "tester/run/process/explain.h"
 #include "tester/run/process/runner_child.h"
@@ -26,6 +28,7 @@
 #include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_table.h"
 #include "tester/run/report/report.h"
+#include "tester/run/setup/from_source.h"
 #include "tester/run/setup/last_failure.h"
 #include "tester/run/setup/options.h"
 
@@ -52,6 +55,24 @@ bool role_has_raft(enum role role)
 bool in_lab_folder(void)
 {
     return false;
+}
+
+bool from_source_applies(const char *path)
+{
+    (void)path;
+    return false;
+}
+
+bool name_is_unit(const char *name)
+{
+    (void)name;
+    return false;
+}
+
+const struct scenario *scenario_at(const struct lab_test *test, uint64_t seed)
+{
+    (void)seed;
+    return test->scenario;
 }
 
 sim_ns sim_now(void)

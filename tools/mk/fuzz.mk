@@ -19,22 +19,24 @@ build/fuzz/o/%.o: %.c | deps-clang build/gen/raftcore/raftpb.pb-c.h \
 	$(COMPILING)
 	$(Q)$(CCACHE) $(FUZZ),fuzzer-no-link $(WARN) $(STRICT) $(HOST) $(EXTRA) $(ANY_FOLDER) -MMD -MP -c $< -o $@
 
-build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c)
-	$(LINKING)
-	$(Q)$(FUZZ),fuzzer $(LDFLAGS) -o $@ $(filter %.o,$^) $(FUZZ_LIBS)
+# Many parsers use these folders. The linker takes what each needs, so that no list
+# below has to change when one of their files is added or split.
+build/fuzz/shared.a: $(call fuzzed,tester/util/*.c tester/cluster/scenario/*.c)
+	@rm -f $@
+	$(Q)$(AR) rcs $@ $^
 
-# What they test beyond base/.
+build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c) build/fuzz/shared.a
+	$(LINKING)
+	$(Q)$(FUZZ),fuzzer $(LDFLAGS) -o $@ $(filter %.o,$^) build/fuzz/shared.a $(FUZZ_LIBS)
+
+# What they test beyond base/ and that archive.
 build/fuzz/fuzz_history: $(call fuzzed,lincheck/*.c)
 build/fuzz/fuzz_history build/fuzz/fuzz_json_text: FUZZ_LIBS := -ljansson
-build/fuzz/fuzz_sweep: $(call fuzzed,tester/util/hash.c tester/util/child.c \
-    $(filter-out tester/suite/sweep/sweep_%,$(wildcard tester/suite/sweep/*.c)))
+build/fuzz/fuzz_sweep: \
+    $(call fuzzed,$(filter-out tester/suite/sweep/sweep_%,$(wildcard tester/suite/sweep/*.c)))
 build/fuzz/fuzz_sweep: FUZZ_LIBS := -ljansson
-SCENARIO_FILES := $(patsubst %,tester/cluster/scenario/%.c,objections place read read_values sentence table write) \
-    $(patsubst %,tester/util/%.c,clean_text complain quoted text)
-build/fuzz/fuzz_scenario: $(call fuzzed,$(SCENARIO_FILES))
 build/fuzz/fuzz_scenario: FUZZ_LIBS := -ljansson
-build/fuzz/fuzz_findings: $(call fuzzed,$(SCENARIO_FILES) tester/suite/hunt/baseline.c \
-    $(patsubst %,tester/util/%.c,clean_text complain text))
+build/fuzz/fuzz_findings: $(call fuzzed,tester/suite/hunt/baseline.c)
 build/fuzz/fuzz_findings: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_core_wire build/fuzz/fuzz_core_calls: \
     $(call fuzzed,raftcore/*.c) build/fuzz/o/build/gen/raftcore/raftpb.pb-c.o
@@ -44,15 +46,15 @@ build/fuzz/fuzz_traft_saved build/fuzz/fuzz_traft_wire: \
 build/fuzz/fuzz_traft_saved build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-c
 
 build/fuzz/fuzz_verdict: \
-    $(call fuzzed,$(SCENARIO_FILES) sim/image/mangled.c tester/run/process/*.c tester/cluster/harness/steps.c \
-        tester/cluster/harness/verdict.c tester/cluster/tape/settings_table.c tester/run/setup/policy.c \
-        $(patsubst %,tester/util/%.c,child clean_text complain new_file own_memory terminal text) \
+    $(call fuzzed,sim/image/mangled.c tester/run/process/*.c tester/cluster/harness/steps.c \
+        tester/cluster/harness/verdict.c tester/cluster/tape/settings_table.c \
+        tester/run/setup/code_ran.c tester/run/setup/policy.c \
         $(patsubst %,tester/run/report/%.c,causes coverage findings \
             print print_failure print_replay print_servers print_table report \
             results rules))
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
 
-build/fuzz/fuzz_journal: $(call fuzzed,$(patsubst %,tester/util/%.c,clean_text complain number_map terminal text) \
+build/fuzz/fuzz_journal: $(call fuzzed,\
     $(patsubst %,tester/debug/variables/%.c,code_map find_log journal print_* write_json) \
     $(patsubst %,tester/debug/follow/%.c,account causes excerpt explain* facts last_turns runs sources statements whereabouts) \
     tester/debug/why/fit.c tester/debug/why/listing.c)
@@ -65,26 +67,21 @@ build/fuzz/fuzz_cluster_wire: FUZZ_LIBS = $(HIREDIS_LIBS)
 build/fuzz/fuzz_winnow: $(call fuzzed,tester/grade/similar/*.c)
 
 build/fuzz/fuzz_submission: \
-    $(call fuzzed,$(patsubst %,tester/%.c,run/intake/* run/rubric/description util/files \
-        util/seal util/text util/child util/new_file run/cage/sources util/clean_text))
+    $(call fuzzed,$(patsubst %,tester/%.c,run/intake/* run/rubric/description run/cage/compiler run/cage/sources))
 build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
 
 build/fuzz/fuzz_class: $(call fuzzed,sim/image/mangled.c) \
     $(call fuzzed,$(patsubst %,tester/%.c,grade/class/layouts grade/class/table run/intake/names run/intake/outline \
-        run/intake/opt_out util/timestamp run/cage/sources util/files util/text util/new_file util/clean_text))
+        run/intake/opt_out run/cage/sources))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_submission build/fuzz/fuzz_course build/fuzz/fuzz_description: build/fuzz/o/build/gen/labs.o
 build/fuzz/o/build/gen/labs.o: EXTRA := -w
 
-build/fuzz/fuzz_description: $(call fuzzed,$(patsubst %,tester/%.c,run/rubric/description* \
-        run/rubric/json_file util/text util/clean_text util/complain util/files util/new_file))
+build/fuzz/fuzz_description: $(call fuzzed,tester/run/rubric/description*.c tester/run/rubric/json_file.c)
 build/fuzz/fuzz_description: FUZZ_LIBS := -ljansson
 
-build/fuzz/fuzz_course: \
-    $(call fuzzed,$(SCENARIO_FILES) $(patsubst %,tester/%.c,run/rubric/* cluster/scenario/kinds \
-        util/timestamp util/seal util/text util/clean_text util/complain util/files util/new_file \
-        util/program_path))
+build/fuzz/fuzz_course: $(call fuzzed,tester/run/rubric/*.c tester/run/cage/compiler.c)
 build/fuzz/fuzz_course: FUZZ_LIBS := -ljansson -lsodium
 
 build/fuzz/fuzz_tape: \

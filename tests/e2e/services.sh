@@ -52,7 +52,7 @@ for patch in tests/mutants/services-right/*.patch; do
 done
 
 # Part "workload" draws clerk ids and limits from the seed, which a tape and the judge must repeat.
-shows 0 '^33 passed, 0 failed' test workload --judge -j 1
+shows 0 '^36 passed, 0 failed' test workload --judge -j 1
 for name in TestWorkloadThreeServers TestWorkloadShard; do
     shows 0 '^1 passed' test "$name" --seed 3 --tape "$scratch/tape"
     shows 0 'the same run as on the tape' replay "$scratch/tape"

@@ -76,6 +76,52 @@ static void copy_code(const struct source_lines *all, uint16_t file,
     to[size] = '\0';
 }
 
+static bool is_in_word(char c)
+{
+    return isalnum((unsigned char)c) || c == '_';
+}
+
+static bool begins_with_word(const char *text, const char *word)
+{
+    return text_begins_with(text, word) && !is_in_word(text[strlen(word)]);
+}
+
+/* The parentheses that the code opens less those that it closes, outside
+ * literals. */
+static int parentheses_opened(const char *code)
+{
+    int opened = 0;
+    char quote = '\0';
+    for (const char *at = code; *at != '\0'; at++) {
+        if (quote == '\0' && strchr("\"'", *at)) {
+            quote = *at;
+        } else if (quote == '\0') {
+            opened += (*at == '(') - (*at == ')');
+        } else if (*at == '\\' && at[1] != '\0') {
+            at++;
+        } else if (*at == quote) {
+            quote = '\0';
+        }
+    }
+    return opened;
+}
+
+/* In the head of a `for`, a semicolon does not end the statement. */
+static bool ends_in_loop_head(const struct source_lines *all, uint16_t file,
+                              uint32_t line)
+{
+    int opened = 0;
+    for (uint32_t at = line; at > 0 && line - at < STATEMENT_LINES; at--) {
+        char code[STATEMENT_BYTES];
+        copy_code(all, file, at, code);
+        opened += parentheses_opened(code);
+        if (opened > 0 || strchr(code, '{')) {
+            return opened > 0 && begins_with_word(code, "for");
+        }
+    }
+    return false;
+}
+
 /* Does the statement on a line go on in the next one? */
 static bool continues(const struct source_lines *all, uint16_t file,
                       uint32_t line)
@@ -86,8 +132,7 @@ static bool continues(const struct source_lines *all, uint16_t file,
     size_t size = strlen(own);
     if (text_ends_with(own, "= {") ||
         (text_ends_with(own, "){") && strstr(own, "(struct ")) ||
-        (text_begins_with(own, "for (") && text_ends_with(own, ";") &&
-         !strstr(own, ") "))) {
+        (text_ends_with(own, ";") && ends_in_loop_head(all, file, line))) {
         return true;
     }
     return size > 0 && next[0] != '\0' && !strchr(";{}", own[size - 1]) &&
@@ -100,16 +145,6 @@ static bool has_any(const char *text, const char *const *words)
         words++;
     }
     return *words != NULL;
-}
-
-static bool is_in_word(char c)
-{
-    return isalnum((unsigned char)c) || c == '_';
-}
-
-static bool begins_with_word(const char *text, const char *word)
-{
-    return text_begins_with(text, word) && !is_in_word(text[strlen(word)]);
 }
 
 bool has_word(const char *text, const char *word)

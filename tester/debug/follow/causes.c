@@ -82,6 +82,7 @@ struct text tell_answer(struct account *account, enum part part,
     struct aim aim = {.turn = call->handler,
                       .anchor = is_open ? UINT32_MAX : 0};
     struct text text;
+    bool is_quoted = !what;
     what = what ? what : text_at(facts, call->request);
     if (is_own && !is_open && !account_has(account, entry)) {
         if (part == WENT_WRONG) {
@@ -113,9 +114,12 @@ struct text tell_answer(struct account *account, enum part part,
         (facts->has_log || !changes_state(facts, call->handler));
     aim.message = only_replies ? text_at(facts, call->reply) : NULL;
     text = account_turn(account, is_own && !is_open ? BACKGROUND : part, aim);
-    text_put(&text, "%s %s", is_open ? "got" : "answered", what);
+
+    /* A record after "answered" would be taken for the reply. */
+    text_put(&text, "%s %s", is_open || is_quoted ? "got" : "answered", what);
     if (!is_open) {
-        text_put(&text, " with %s", text_at(facts, call->reply));
+        text_put(&text, " %s %s", is_quoted ? "and answered" : "with",
+                 text_at(facts, call->reply));
     }
     return text;
 }

@@ -110,8 +110,8 @@ static size_t sort_shown(const struct page *page, size_t sorted[ITEMS_MAX])
 static void print_conditions(const struct page *page, FILE *to)
 {
     const struct conditions *all = &page->explanation->conditions;
-    const char *heading = "a hint, not a proof: a larger share of failing runs "
-                          "took these branches\n";
+    const char *heading = "a hint from other seeds or tests, not a proof: "
+                          "branches typical of failing runs\n";
 
     for (size_t i = 0; i < all->count; i++) {
         if (page->has_condition[i]) {

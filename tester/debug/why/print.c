@@ -212,8 +212,8 @@ static void print_ending(const struct evidence *evidence, FILE *to)
         fprintf(to, "time ran out; %s--seconds=%.0f allows more\n", by_make,
                 4 * request->seconds);
     } else if (!evidence->has_story) {
-        fputs("such a run cannot be repeated many times: use replay or debug\n",
-              to);
+        fprintf(to, "%s: use replay or debug\n",
+                why_not_recorded(evidence->verdict.kind));
     }
 
     print_picture_and_code(evidence, to);

@@ -37,6 +37,14 @@ static inline bool story_is_possible(enum verdict_kind kind)
            kind != VERDICT_UNCONFIRMED;
 }
 
+/* Why a run with this verdict was not recorded, as a clause. */
+static inline const char *why_not_recorded(enum verdict_kind kind)
+{
+    return verdict_is_costly(kind) || kind == VERDICT_MEMORY
+               ? "such a run costs too much to record"
+               : "this run cannot be recorded again";
+}
+
 /* The checked fact, its details, and the findings, which may be NULL. They get
  * `most` lines, at least 6, or SIZE_MAX. Returns the number that they took. */
 size_t print_fact(const char *rule, const char *what,

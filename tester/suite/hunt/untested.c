@@ -147,7 +147,7 @@ void untested_print(const struct hunt *hunt, FILE *to)
     print_reasons(hunt, why_set_aside, to);
     print_reasons(hunt, why_not_run, to);
     coverage_print_rules(hunt, to);
-    fputs("  data races: test the same code with --race (docs/hunt.md)\n"
+    fputs("  data races: raftlab test --race finds them (docs/hunt.md)\n"
           "  torn writes and corrupt files: they are not simulated\n",
           to);
     if (hunt->lab) {
@@ -158,8 +158,8 @@ void untested_print(const struct hunt *hunt, FILE *to)
         return;
     }
     print_design(hunt, to);
-    fputs("  the labs' limits on time and traffic: the parts 2 and contract "
-          "check them\n",
+    fputs("  the labs' limits on time and traffic: raftlab test 2 contract "
+          "checks them\n",
           to);
     fputs(hunt->searched ? hunt->searched : "  the search: not reached\n", to);
 }

@@ -6,7 +6,7 @@
 # needs: lib kit zoo plain asan clang tsan recorded-plain build/train/done
 # needs: build/switch/native-asm build/switch/native-ucontext deps-qemu-user deps-gdb-multiarch
 # needs: build/switch/aarch64-asm build/switch/aarch64-ucontext deps-format deps-release
-# needs: mutants/right/*.so mutants/field/*.so raftcore-queued.so
+# needs: mutants/right/*.so mutants/field/*.so raftcore-queued.so build/plain/bench
 #
 # Runs the targets that no other stage does, at their smallest size (tests/targets.txt).
 # Of make fast, it needs the training run.
@@ -35,6 +35,10 @@ expect 0 "$all_pass" "${make[@]}" crashes CRASHES=1
 expect 0 "$all_pass" "${make[@]}" class SUBMISSIONS=4
 expect 0 "$all_pass" "${make[@]}" aarch64
 has 'aarch64, asm has the same hash'
+
+# Only the benchmarks have clusters of more than 63 servers. No speed is demanded here.
+holds 'the benchmarks of the simulator run' build/plain/bench "$scratch/bench.json" sim
+json_has "$scratch/bench.json" '.["sim.server_mib"] > 0 and .["bench.calibration_ns"] > 0'
 
 # The sweep of designs fails for one that loses points or cannot be built, and resumes.
 printf '%s\n' 'right 0-warmup 0A tests/stages/0-warmup/warmup.c' 'wrong 0-warmup 0A course/labs/0-warmup/warmup.c' \

@@ -173,7 +173,7 @@ void faults_note_step(struct lab *lab, const struct step_type *type, int server,
     struct fault_steps *steps = &faults->of_cluster;
     if (type->traits & AT_SERVER) {
         LAB_ASSERT(server >= 0 && server < lab->count);
-        steps = &faults->of_server[server];
+        steps = &lab->servers[server].faults;
     }
     struct step_facts facts = step_facts_of(server, args);
     struct fault_step *step = find_or_add(steps, type->kind, facts.args);
@@ -300,14 +300,14 @@ void faults_end(struct cluster *c, struct kept_faults kept)
     end_steps(c, &lab->faults.of_cluster, classes);
     for (int i = 0; i < lab->count; i++) {
         if (!is_kept(kept, i)) {
-            end_steps(c, &lab->faults.of_server[i], classes & FAULTS_PLANNED);
+            end_steps(c, &lab->servers[i].faults, classes & FAULTS_PLANNED);
         }
     }
     for (int i = 0; i < lab->count; i++) {
         if (is_kept(kept, i)) {
             continue;
         }
-        end_steps(c, &lab->faults.of_server[i],
+        end_steps(c, &lab->servers[i].faults,
                   classes & FAULTS_OTHER_THAN(FAULTS_PLANNED));
         if ((classes & FAULTS_PAUSES) &&
             sim_node_paused(lab->servers[i].node)) {

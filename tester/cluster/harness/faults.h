@@ -57,8 +57,8 @@ struct fault_steps {
 
 /* Part of struct lab, and all zero at first. */
 struct lab_faults {
-    struct fault_steps of_cluster, of_server[LAB_SERVERS_MAX];
-    uint64_t injector; /* a thread; 0: none */
+    struct fault_steps of_cluster; /* each struct server has its own */
+    uint64_t injector;             /* a thread; 0: none */
     sim_ns drained_at;
 };
 

@@ -61,7 +61,7 @@ static void release_cluster(struct lab *lab)
 
     for (int i = 0; i < lab->count && lab->servers[i].node; i++) {
         release_server(&lab->servers[i]);
-        free(lab->faults.of_server[i].at);
+        free(lab->servers[i].faults.at);
     }
     free(lab->faults.of_cluster.at);
     bytes_free(&lab->durable.command);

@@ -18,6 +18,9 @@
 /* Instructions per operation, from an earlier run under callgrind; or NULL. */
 static json_t *counts;
 
+/* The unit of every goal for a time, so that goals follow the processor. */
+static double calibration_ns;
+
 /* The best of some repetitions: what else the machine does only adds. */
 static double best(double (*measure)(void))
 {
@@ -39,7 +42,29 @@ static bool instructions_key(const char *key, char *name, size_t size)
     return end != NULL;
 }
 
-/* target: at most this; below 0: at least as much; 0: none is set. */
+/* Return 0 for a unit that is no time. */
+static double nanoseconds_in(const char *unit)
+{
+    return strcmp(unit, "s") == 0    ? 1e9
+           : strcmp(unit, "ms") == 0 ? 1e6
+           : strcmp(unit, "ns") == 0 ? 1
+                                     : 0;
+}
+
+static void print_goal(double value, const char *unit, double target)
+{
+    if (nanoseconds_in(unit) > 0) {
+        value *= nanoseconds_in(unit) / calibration_ns;
+        printf(" %.3g x calibration,", value);
+    }
+
+    bool is_met = target > 0 ? value <= target : value >= -target;
+    printf(" at %s %g: %s", target > 0 ? "most" : "least", fabs(target),
+           is_met ? "met" : "MISSED");
+}
+
+/* target: at most this; below 0: at least as much; 0: none is set. The target
+ * of a time is a multiple of calibration_ns. */
 static void put(json_t *figures, const char *key, double value,
                 const char *unit, double target)
 {
@@ -65,11 +90,8 @@ static void put(json_t *figures, const char *key, double value,
     } else if (target != 0) {
         printf("%15s", "");
     }
-    if (target > 0) {
-        printf(" at most %-8g %s", target, value <= target ? "met" : "MISSED");
-    } else if (target < 0) {
-        printf(" at least %-8g %s", -target,
-               value >= -target ? "met" : "MISSED");
+    if (target != 0) {
+        print_goal(value, unit, target);
     }
     printf("\n");
     fflush(stdout);
@@ -102,8 +124,8 @@ static int save(json_t *figures, const char *path)
 static int put_raft(json_t *figures)
 {
     struct bench_suite suite = bench_suite();
-    put(figures, "raft.suite_wall_s", suite.wall_s, "s", 0.5);
-    put(figures, "raft.suite_cpu_s", suite.cpu_s, "s", 0.12);
+    put(figures, "raft.suite_wall_s", suite.wall_s, "s", 125e6);
+    put(figures, "raft.suite_cpu_s", suite.cpu_s, "s", 30e6);
     put(figures, "raft.suite_virtual_s", suite.virtual_s, "s", 0);
     put(figures, "raft.seeds_per_min", suite.seeds_per_min, "1/min", 0);
     put(figures, "raft.suite_pct_ratio", suite.pct_ratio, "x", 0);
@@ -113,12 +135,12 @@ static int put_raft(json_t *figures)
 
 static int put_sim(json_t *figures)
 {
-    put(figures, "labrpc.rpc_ns", best(bench_rpc), "ns", 600);
+    put(figures, "labrpc.rpc_ns", best(bench_rpc), "ns", 150);
     put(figures, "labrpc.append5_ns", best(bench_append5), "ns", 0);
-    put(figures, "sim.switch_ns", best(bench_switch), "ns", 15);
-    put(figures, "sim.step_ns", best(bench_step), "ns", 50);
-    put(figures, "sim.mutex_ns", best(bench_lock), "ns", 30);
-    put(figures, "sim.sleep_wake_ns", best(bench_sleep), "ns", 40);
+    put(figures, "sim.switch_ns", best(bench_switch), "ns", 3.75);
+    put(figures, "sim.step_ns", best(bench_step), "ns", 12.5);
+    put(figures, "sim.mutex_ns", best(bench_lock), "ns", 7.5);
+    put(figures, "sim.sleep_wake_ns", best(bench_sleep), "ns", 10);
     return 0;
 }
 
@@ -167,8 +189,8 @@ static int put_crowd(json_t *figures)
 static int put_kv(json_t *figures)
 {
     struct bench_kv kv = bench_kv();
-    put(figures, "kv.suite_wall_s", kv.wall_s, "s", 8);
-    put(figures, "kv.suite_cpu_s", kv.cpu_s, "s", 1.4);
+    put(figures, "kv.suite_wall_s", kv.wall_s, "s", 2e9);
+    put(figures, "kv.suite_cpu_s", kv.cpu_s, "s", 350e6);
     put(figures, "kv.suite_peak_mib", kv.peak_mib, "MiB", 200);
     put(figures, "kv.ops_per_virtual_s", kv.ops / kv.virtual_s, "1/s", 0);
     put(figures, "kv.ops_per_wall_s", kv.ops / kv.wall_s, "1/s", 0);
@@ -200,7 +222,8 @@ static int put_elle(json_t *figures)
                  shape.overwrites ? "register" : "append", shape.transactions,
                  shape.is_wrong ? "bad" : "ok");
         double seconds = bench_transactions_s(&shape);
-        put(figures, name, seconds, "s", shape.transactions == 100000 ? 10 : 0);
+        put(figures, name, seconds, "s",
+            shape.transactions == 100000 ? 2.5e9 : 0);
         failed += isnan(seconds) != 0;
     }
     return failed;
@@ -214,7 +237,7 @@ static int put_lincheck(json_t *figures)
         0);
     put(figures, "lincheck.c50_ok_ms", best(bench_c50_ok_ms), "ms", 0);
     put(figures, "lincheck.c10_ok_ms", best(bench_c10_ok_ms), "ms", 0);
-    put(figures, "lincheck.c50_bad_ms", best(bench_c50_bad_ms), "ms", 30);
+    put(figures, "lincheck.c50_bad_ms", best(bench_c50_bad_ms), "ms", 7.5e6);
     put(figures, "lincheck.c10_bad_ms", best(bench_c10_bad_ms), "ms", 0);
     put(figures, "lincheck.hidden_c20_ms", bench_hidden_ms(), "ms", 0);
     put(figures, "lincheck.c10_whole_ms", best(bench_c10_ok_whole_ms), "ms", 0);
@@ -227,15 +250,15 @@ static int put_lincheck(json_t *figures)
         }
     }
     put(figures, "lincheck.ops1000000_c20_ms", bench_made_ms(1000000, 20), "ms",
-        5000);
+        1.25e9);
     double mib;
     put(figures, "lincheck.busy100000_c16_ms", bench_busy_ms(100000, 16, &mib),
-        "ms", 500);
+        "ms", 125e6);
     put(figures, "lincheck.busy1000000_c16_ms",
-        bench_busy_ms(1000000, 16, &mib), "ms", 5000);
+        bench_busy_ms(1000000, 16, &mib), "ms", 1.25e9);
     put(figures, "lincheck.busy1000000_c16_mib", mib, "MiB", 0);
     put(figures, "lincheck.wrong_c20_ms", bench_wrong_ms(100000, 20, &mib),
-        "ms", 10000);
+        "ms", 2.5e9);
     put(figures, "lincheck.wrong_c20_mib", mib, "MiB", 300);
     put(figures, "lincheck.wrong_c24_ms", bench_wrong_ms(100000, 24, &mib),
         "ms", 0);
@@ -292,6 +315,8 @@ int main(int argc, char **argv)
     const char *counted = getenv("BENCH_COUNTS");
     counts = counted ? json_load_file(counted, 0, NULL) : NULL;
     bench_dumps = getenv("BENCH_DUMPS");
+    calibration_ns = best(bench_calibration);
+
     json_t *figures = json_object();
     for (int i = 0; i < PARTS && argc >= 2; i++) {
         if (argc == 2 || strcmp(argv[2], parts[i].name) == 0) {
@@ -307,7 +332,7 @@ int main(int argc, char **argv)
                 "[raft | sim | kv | lincheck | elle | raftcore | traft]\n");
         return 2;
     }
-    put(figures, "bench.calibration_ns", best(bench_calibration), "ns", 0);
+    put(figures, "bench.calibration_ns", calibration_ns, "ns", 0);
     if (failed > 0) {
         printf("  %d runs of the suites did not pass\n", failed);
     }

@@ -376,7 +376,7 @@ void bench_raftcore(json_t *figures, put_figure *put)
     put(figures, "raftcore.single_allocs", single.allocations, "", 1.01);
     for (size_t voters = 1; voters <= 11; voters += 2) {
         snprintf(key, sizeof(key), "raftcore.committed_index_%zu_ns", voters);
-        put(figures, key, committed_ns(voters), "ns", voters == 7 ? 20 : 0);
+        put(figures, key, committed_ns(voters), "ns", voters == 7 ? 5 : 0);
     }
     put(figures, "raftcore.status_3_ns", status_ns(3), "ns", 0);
     put(figures, "raftcore.status_100_ns", status_ns(100), "ns", 0);

@@ -6,7 +6,8 @@
 #include <jansson.h>
 
 /* Adds raftcore.* to the figures, by put(figures, key, value, unit, target):
- * a target below 0 is one to be reached at least. */
+ * a target below 0 is one to be reached at least, and that of a time is a
+ * multiple of the calibration. */
 void bench_raftcore(json_t *figures,
                     void (*put)(json_t *figures, const char *key, double value,
                                 const char *unit, double target));

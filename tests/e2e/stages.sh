@@ -160,6 +160,13 @@ for name in "${@##*/}"; do
     done < <(rows | grep "^$name ")
 done
 
+# Code without retries passes TestRounds0D at one seed in four, so that test needs all of its seeds.
+tests/stages/cut.sh 0-warmup 0C >"$scratch/warmup.c"
+for seed in 1 101 201; do
+    shows 1 '^total ' grade 0D --lab 0-warmup --impl "$scratch/warmup.c" --seed $seed --no-diagnosis --report "$report"
+    json_has "$report" '.score == 0 and any(.tests[]; .name == "TestRounds0D" and .verdict == "fail")'
+done
+
 tests/stages/cut.sh kvraft 3B >"$scratch/kvraft.c"
 shows 0 '^1 passed, 0 failed$' run tests/stages/empty-snapshot.json \
     --impl "$scratch/kvraft.c" --seeds 1

@@ -8,6 +8,7 @@ import difflib
 import json
 import os
 import random
+import re
 import shutil
 import signal
 import subprocess
@@ -30,6 +31,8 @@ UPLOADS = [{"raft.c": RIGHT}, {"raft.c": CRASHES}, {"raft.c": "no C"}, {"design.
            {"raft.c": CRASHES, "notes.c": "no C"}, {}]
 TESTS = {"A": ["TestInitialElection2A", "TestReElection2A", "TestManyElections2A"],
          "B": ["TestBasicAgree2B", "TestFailAgree2B"]}
+# CPU time decides where a run is stopped (docs/grading.md, "Repeatability").
+STOPPED_AT = re.compile(r"^ +at .*\n(?= +replay: .*\n.*E916$)", re.MULTILINE)
 NAMES = ["ada", "bo", "slow"]
 
 
@@ -132,7 +135,8 @@ def results(out):
     lines = Path(out, "grades.csv").read_text().splitlines()
     with zipfile.ZipFile(f"{out}/feedback.zip") as feedback:
         for name in feedback.namelist():
-            lines += [name, *feedback.read(name).decode().splitlines()] if name.endswith(".txt") else []
+            if name.endswith(".txt"):
+                lines += [name, *STOPPED_AT.sub("", feedback.read(name).decode()).splitlines()]
     return lines
 
 

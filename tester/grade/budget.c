@@ -222,9 +222,9 @@ void budget_close(struct budget *budget)
     budget->spent = true;
 }
 
-bool budget_has_grown(struct budget *budget)
+bool budget_has_grown(struct budget *budget, double owed_ms)
 {
-    budget_offer(budget, 0, 1);
+    budget_offer(budget, owed_ms, 1);
     return budget_affords(budget, member_number(budget->earlier, LEFT) + 1);
 }
 

@@ -47,9 +47,9 @@ void budget_record(struct budget *budget, const char *work, pid_t worker);
  * can be spent afterwards. */
 void budget_close(struct budget *budget);
 
-/* Offer all that is left. Is that more than when the earlier record was closed?
- */
-bool budget_has_grown(struct budget *budget);
+/* Offer all that is left but owed_ms. Is that more than when the earlier record
+ * was closed? */
+bool budget_has_grown(struct budget *budget, double owed_ms);
 
 /* Pay what the earlier record says for this work. */
 void budget_reuse(struct budget *budget, const char *work);

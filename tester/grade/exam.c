@@ -494,8 +494,7 @@ static bool take_turn(struct exam *exam, struct mark *mark)
     struct turn *turn = turn_of(exam, mark);
     const json_t *row = earlier_row(exam, mark);
     if (row) {
-        turn->least_ms =
-            member_number(exam->budget.earlier, runs_hash(exam, mark));
+        turn->least_ms = turn->earlier_ms;
     } else if (turn->was_stopped && turn->round == TURN_FIRST) {
         members_copy(mark->details, row_with_same_runs(exam, mark),
                      (const char *const[]){"failure", NULL});
@@ -529,9 +528,12 @@ bool exam_run(struct exam *exam)
                        .at = lab_xcalloc(count + 1, sizeof(struct turn)),
                        .count = count};
     for (size_t i = 0; i < count; i++) {
-        const json_t *row = row_with_same_runs(exam, &exam->sheet.marks[i]);
+        const struct mark *mark = &exam->sheet.marks[i];
+        const json_t *row = row_with_same_runs(exam, mark);
         exam->turns.at[i].was_stopped = member_flag(row, "over_budget");
         exam->turns.at[i].least_ms = 1;
+        exam->turns.at[i].earlier_ms =
+            member_number(exam->budget.earlier, runs_hash(exam, mark));
     }
 
     bool ok = true;

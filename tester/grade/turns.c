@@ -30,11 +30,19 @@ struct turn *turns_next(const struct turns *turns)
     return next;
 }
 
-static void cancel_rounds_from(struct turns *turns, enum turn_round round)
+/* Tests that wait for a stopped one have yet to be paid for. */
+static double owed_ms(const struct turns *turns)
 {
-    for (; round < TURN_OVER; round++) {
-        turns->lost_ms[round] = INFINITY;
+    double owed = 0;
+    for (size_t i = 0; i < turns->count; i++) {
+        owed += turns->at[i].round != TURN_OVER ? turns->at[i].earlier_ms : 0;
     }
+    return owed;
+}
+
+static bool stays_stopped(const struct turns *turns, const struct turn *turn)
+{
+    return turn->was_stopped && turns->retries && !turns->has_grown;
 }
 
 bool turns_offer(struct turns *turns, const struct turn *turn)
@@ -44,15 +52,17 @@ bool turns_offer(struct turns *turns, const struct turn *turn)
 
     if (turn->was_stopped && !turns->retries) {
         turns->retries = true;
-        if (!budget_has_grown(budget)) {
-            cancel_rounds_from(turns, TURN_FIRST);
-        }
+        turns->has_grown = budget_has_grown(budget, owed_ms(turns));
+    }
+    if (stays_stopped(turns, turn)) {
+        return false;
     }
 
     size_t shares = 0;
     double all_least_ms = 0;
     for (size_t i = 0; i < turns->count; i++) {
-        if (turns->at[i].round == turn->round) {
+        if (turns->at[i].round == turn->round &&
+            !stays_stopped(turns, &turns->at[i])) {
             shares++;
             all_least_ms += turns->at[i].least_ms;
         }
@@ -65,7 +75,7 @@ bool turns_offer(struct turns *turns, const struct turn *turn)
         shares = 1;
         budget_offer(budget, 0, 1);
         if (!budget_affords(budget, all_least_ms)) {
-            cancel_rounds_from(turns, TURN_REST);
+            turns->lost_ms[TURN_REST] = INFINITY;
         }
     }
 

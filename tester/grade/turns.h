@@ -19,9 +19,10 @@ enum turn_round { TURN_FIRST, TURN_EQUAL, TURN_REST, TURN_OVER };
 /* Of one test. The caller sets TURN_OVER when it has finished or is skipped. */
 struct turn {
     enum turn_round round;
-    bool waits;       /* for another test, whose turns are not over */
-    bool was_stopped; /* in the grade that a regrade reuses */
-    double least_ms;  /* it is known to cost this much */
+    bool waits;        /* for another test, whose turns are not over */
+    bool was_stopped;  /* in the grade that a regrade reuses */
+    double least_ms;   /* it is known to cost this much */
+    double earlier_ms; /* its cost in the reused grade, if it finished */
 };
 
 /* The caller owns all members, and begins with zeros in the others. */
@@ -31,6 +32,7 @@ struct turns {
     size_t count;
     double lost_ms[TURN_OVER]; /* in unfinished attempts, by round */
     bool retries;              /* the tests with was_stopped have begun */
+    bool has_grown;            /* and more time is left for them than before */
 };
 
 /* The test that comes next; NULL: all turns are over. */

@@ -87,7 +87,7 @@ START_TEST(a_regrade_pays_again_and_ends_at_the_same_place)
             budget_affords(&again, member_number(first.record, "finished")) ==
             (seconds >= 10));
         budget_reuse(&again, "finished");
-        ck_assert(budget_has_grown(&again) == (seconds == 11));
+        ck_assert(budget_has_grown(&again, 0) == (seconds == 11));
         again.asleep_s = 1.5; /* more than the remainder */
         ck_assert(budget_is_spent(&again));
     }

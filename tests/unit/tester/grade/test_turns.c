@@ -18,7 +18,7 @@ struct plan {
 
 struct played {
     bool finished[TESTS_MAX];
-    size_t finished_count;
+    size_t count, finished_count;
     double spent_ms; /* with the attempts that were stopped */
     json_t *record;
 };
@@ -62,7 +62,7 @@ static bool work(struct budget *budget, double cost_ms)
 static struct played play(const struct plan *plan, double budget_ms,
                           const struct played *earlier)
 {
-    struct played played = {.record = json_object()};
+    struct played played = {.count = plan->count, .record = json_object()};
     struct budget budget = budget_begin(budget_ms / 1e3);
     budget.slowness = 1;
     budget.record = played.record;
@@ -72,8 +72,12 @@ static struct played play(const struct plan *plan, double budget_ms,
     struct turns turns = {&budget, at, .count = plan->count};
     for (size_t i = 0; i < plan->count; i++) {
         at[i] = (struct turn){
-            .was_stopped = earlier && !earlier->finished[i],
+            .was_stopped =
+                earlier && i < earlier->count && !earlier->finished[i],
             .least_ms = earlier && earlier->finished[i] ? plan->cost_ms[i] : 1};
+        at[i].earlier_ms =
+            earlier && earlier->finished[i] ? plan->cost_ms[i] : 0;
+        at[i].waits = plan->gate[i] != i;
     }
 
     for (struct turn *turn; (turn = turns_next(&turns)) != NULL;) {
@@ -142,7 +146,7 @@ START_TEST(a_regrade_runs_nothing_unless_the_budget_has_grown)
 {
     for (int i = 0; i < DRAWS; i++) {
         double total_ms = BUDGET_MS + 1000 * (double)(1 + below(500));
-        struct plan plan = draw_plan(total_ms, false);
+        struct plan plan = draw_plan(total_ms, i % 2);
         struct played first = play(&plan, BUDGET_MS, NULL);
         ck_assert_uint_lt(first.finished_count, plan.count);
 
@@ -159,6 +163,26 @@ START_TEST(a_regrade_runs_nothing_unless_the_budget_has_grown)
 }
 END_TEST
 
+/* The rubric gains a test that waits for an endless one. */
+START_TEST(a_regrade_runs_a_new_test_behind_a_stopped_one)
+{
+    for (int i = 0; i < DRAWS; i++) {
+        struct plan plan = draw_plan(BUDGET_MS / 100.0, i % 2);
+        size_t added = --plan.count;
+        plan.gate[added] = below(added);
+        plan.cost_ms[plan.gate[added]] = INFINITY;
+        struct played first = play(&plan, BUDGET_MS, NULL);
+
+        plan.count++;
+        struct played second = play(&plan, BUDGET_MS, &first);
+        ck_assert_uint_eq(second.finished_count, plan.count - 1);
+        ck_assert_double_eq_tol(second.spent_ms, plan.cost_ms[added], 1);
+        json_decref(first.record);
+        json_decref(second.record);
+    }
+}
+END_TEST
+
 SUITE(tester_turns)
 {
     Suite *suite = suite_create("tester_turns");
@@ -166,6 +190,7 @@ SUITE(tester_turns)
     tcase_add_test(tc, tests_that_fit_the_budget_all_finish);
     tcase_add_test(tc, endless_tests_lose_only_their_own_points);
     tcase_add_test(tc, a_regrade_runs_nothing_unless_the_budget_has_grown);
+    tcase_add_test(tc, a_regrade_runs_a_new_test_behind_a_stopped_one);
     suite_add_tcase(suite, tc);
     return suite;
 }

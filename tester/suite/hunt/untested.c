@@ -147,9 +147,10 @@ void untested_print(const struct hunt *hunt, FILE *to)
     print_reasons(hunt, why_set_aside, to);
     print_reasons(hunt, why_not_run, to);
     coverage_print_rules(hunt, to);
-    fputs("  data races: raftlab test --race finds them (docs/hunt.md)\n"
-          "  torn writes and corrupt files: they are not simulated\n",
-          to);
+    fputs(
+        "  data races: the command test finds them with --race (docs/hunt.md)\n"
+        "  torn writes and corrupt files: they are not simulated\n",
+        to);
     if (hunt->lab) {
         fputs("  faults that the lab's tests do not inject, and rules that "
               "they do not check\n"
@@ -158,8 +159,8 @@ void untested_print(const struct hunt *hunt, FILE *to)
         return;
     }
     print_design(hunt, to);
-    fputs("  the labs' limits on time and traffic: raftlab test 2 contract "
-          "checks them\n",
+    fputs("  the labs' limits on time and traffic: the parts 2 and contract "
+          "check them\n",
           to);
     fputs(hunt->searched ? hunt->searched : "  the search: not reached\n", to);
 }

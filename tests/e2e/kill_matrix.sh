@@ -26,8 +26,9 @@ fact "the page is unchanged without a complete corpus" $?
 
 value "$write, SURVIVORS, survivors, {'kv': [dict($result, name='kv/98-old')]})" >"$out"
 value "$write, SURVIVORS, survivors, {'kv': [$result]})" >"$out"
-holds "it keeps the rows of other corpora and tables" diff <(grep -v '^| kv/' $page) <(grep -v '^| kv/' "$scratch/new")
-holds "the rows of the corpus are replaced" test "$(grep '^| kv/' "$scratch/new")" = '| kv/99-new | safety | - | - | unknown |'
+rows='/^### Not killed/,/^### Failing/ { /^| kv\// '
+holds "it keeps the rows of other corpora and tables" diff <(sed "$rows d }" $page) <(sed "$rows d }" "$scratch/new")
+holds "the rows of the corpus are replaced" test "$(sed -n "$rows p }" "$scratch/new")" = '| kv/99-new | safety | - | - | unknown |'
 
 holds "a kill at seed 150 counts among those within 400 seeds" \
     test "$(value "*counts([dict($result, kills=[dict(suite='swarm', seeds=150)])]).values()")" = '1 1 0 0 1'

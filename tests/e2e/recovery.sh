@@ -27,7 +27,8 @@ scenario() {
 # ---- Shrinking keeps the limit, although two quick restarts would break the same rule ----
 
 holds 'the bug builds' make BUG=1
-shows 1 '^finding 1: one failure' hunt TestEmptyDisks --seeds 20 --shrink-seconds 3600 -o found "${where[@]}"
+# About one run in eleven erases a disk and then restarts another server.
+shows 1 '^finding 1: one failure' hunt TestEmptyDisks --seeds 200 --shrink-seconds 3600 -o found "${where[@]}"
 json_has found/1-ONE.json 'any(.steps[]; .do == "erase_disk") and (.steps | length) <= 4'
 shows 1 '^0 passed, 20 failed' run found/1-ONE.json "${where[@]}"
 holds 'the repair builds' make

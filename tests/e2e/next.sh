@@ -34,6 +34,7 @@ rejects 'next takes no names' next 2A
 
 expect 0 '^  make help-all +list all targets$' make -s help
 fact 'it has ten targets' $(($(grep -c '^  make [a-z-]* *[a-z]' "$out") != 10))
+has_no '^.{81}'
 
 # ---- Raft ----
 
@@ -56,6 +57,8 @@ expect 2 '^TestStepCandidate, seed 1: fail' in_lab . replay
 
 # An edit takes the work of one step out of a solution.
 raft 2A 's/rand() % TIMEOUT_SPREAD_MS/0/' && stops_at . 'election timeouts are random'
+raft 2A 's/if (term > rf->saved.current_term)/if (0)/' && COLUMNS=80 stops_at . 'a server adopts a higher term'
+has 'more lines, which ARGS=--verbose shows$'
 raft 2A && stops_at . 'the leader accepts a command'
 has '^7 tasks pass\.$'
 expect 0 '^These were the basic tests. Next: make grade PART=2A$' in_lab . 2A SEEDS=1

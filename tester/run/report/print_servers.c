@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "tester/run/process/server_text.h"
+#include "tester/run/setup/last_failure.h"
 #include "tester/util/server_names.h"
 #include "tester/util/text.h"
 
@@ -18,6 +19,11 @@ struct group {
     uint64_t members; /* a bit for each server */
     bool shown;
 };
+
+static void print_omitted(size_t servers)
+{
+    printf("    %s shows %zu more servers\n", verbose_option(), servers);
+}
 
 /* Leaders say most about their Raft groups, followed by crashed servers. */
 static int rank_of(const struct server_state *state)
@@ -92,7 +98,7 @@ static size_t print_groups(const struct server_state *states, size_t servers,
             matters |= states[end].life != SERVER_CONNECTED;
         }
         if (matters && ++lines == most && end < servers) {
-            printf("    --verbose shows %zu more servers\n", servers - first);
+            print_omitted(servers - first);
         } else if (matters) {
             print_group(&states[first], end - first);
         }
@@ -131,7 +137,7 @@ size_t print_servers(const struct server_state *states, size_t servers,
         }
     }
     if (omitted > 0) {
-        printf("    --verbose shows %zu more servers\n", omitted);
+        print_omitted(omitted);
     }
     return count <= most ? count : most;
 }

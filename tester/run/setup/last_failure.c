@@ -27,6 +27,11 @@ bool in_lab_folder(void)
            access("build/files", F_OK) == 0;
 }
 
+const char *verbose_option(void)
+{
+    return in_lab_folder() ? "ARGS=--verbose" : "--verbose";
+}
+
 bool in_make_folder(void)
 {
     return in_lab_folder() || in_protocol_folder();

@@ -46,6 +46,10 @@ struct last_rule last_failure_rule(void);
 /* Is the working directory a lab's folder, with its make targets? */
 bool in_lab_folder(void);
 
+/* What the user types here to see a failure in full: make itself rejects
+ * --verbose. The text is static. */
+const char *verbose_option(void);
+
 /* Is it a lab's or a protocol's folder? Both keep their own last failure, and
  * have `make why`, which takes its options in ARGS. */
 bool in_make_folder(void);

@@ -6,7 +6,7 @@
 # needs: mutants/raft/01-*.so
 # thorough-needs: mutants/raft/03-*.so mutants/kv/01-*.so mutants/kv/06-*.so
 # thorough-needs: mutants/kv/12-*.so mutants/kv/14-*.so mutants/student/22-*.so
-# thorough-needs: race/get-state-*.so
+# thorough-needs: mutants/student/12-*.so race/get-state-*.so
 #
 # raftlab shrink and why, and the stories of test, grade and replay (docs/shrink.md).
 set -u
@@ -57,6 +57,10 @@ shows 1 'becomes leader of term [0-9]+ without the entry' \
 has '^  the mistake became visible in .*handle_vote_request \(.*vote.c:[0-9]+\)'
 grep -q 'was more up to date than the request' "$scratch/why.html"
 fact "the picture marks the cause" $?
+
+# Seven steps show this bug, whether or not a second suffices to find them.
+shows 1 '^picture: ' shrink TestSwarmThree --seed 1 --impl "$mutants"/student/12-*.so -o "$file" --seconds 1
+has_no 'needs exact times'
 
 # ---- The result is minimal and repeatable ----
 # The save that begins server 2's election is no effect of the heartbeat before it.

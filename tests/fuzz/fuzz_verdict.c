@@ -57,6 +57,11 @@ bool in_lab_folder(void)
     return false;
 }
 
+const char *verbose_option(void)
+{
+    return "--verbose";
+}
+
 bool from_source_applies(const char *path)
 {
     (void)path;

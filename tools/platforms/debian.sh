@@ -43,7 +43,7 @@ step_grade() {
 
 step_check() {
     [ -z "${RAFTLAB_TESTDATA-}" ] || cp -RT "$RAFTLAB_TESTDATA/" "$system/student/testdata"
-    in_tree root 'tools/deps.sh check'
+    in_tree root 'make deps-check-short'
     in_tree student "export RAFTLAB_TESTDATA=${RAFTLAB_TESTDATA:+/student/testdata}; make grade; make check; make check-short PASSED=check"
 }
 

@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.." || exit 2
 unset CC CXX MAKEFLAGS MAKELEVEL
 top=$PWD
 layout_sh=$top/tests/support/layout.sh
-[ $# != 0 ] || set -- ubuntu26 redhat linked_headers module ccache
+[ $# != 0 ] || set -- ubuntu26 redhat linked_headers prefixed_linker module ccache
 
 umask 022
 chmod 755 "$scratch" && mkdir -m 777 "$scratch"/{work,home,ccache} && cd "$scratch/work" || exit 2

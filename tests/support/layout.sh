@@ -49,6 +49,34 @@ make_module() {
     cp -L "$(ldd /usr/bin/as | awk '/libbfd/ { print $3 }')" prefix/lib
 }
 
+# Debian's gcc 16 names TRIPLE-ld as its linker, although its collect2 runs ld. This driver
+# answers in the same way, and lists the real driver among the steps of a build.
+make_prefixed_linker() {
+    local name
+    cat >driver.c <<'END'
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+int main(int argc, char **argv)
+{
+    for (int i = 1; i < argc; i++) {
+        if (strcmp(argv[i], "-print-prog-name=ld") == 0) {
+            return puts(LINKER) < 0;
+        }
+        if (strcmp(argv[i], "-###") == 0) {
+            fputs(" " DRIVER "\n", stderr);
+        }
+    }
+    argv[0] = DRIVER;
+    return execv(DRIVER, argv);
+}
+END
+    for name in gcc g++; do
+        gcc -o prefix/bin/$name -DDRIVER="\"/usr/bin/$name\"" -DLINKER="\"/usr/bin/$triple-ld\"" driver.c
+    done
+    name_compilers ''
+}
+
 make_ccache() {
     local name
     for name in cc c++ g++; do

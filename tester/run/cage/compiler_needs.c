@@ -123,6 +123,24 @@ static void add_program(struct compiler_needs *needs, const char *name,
     free(path);
 }
 
+/* The driver may name TRIPLE-ld, as Debian's gcc 16 does. Only the collect2 of
+ * a cross-compiler looks for that name; a native one runs ld (GCC Internals,
+ * "collect2"). */
+static void add_linker(const struct compile_job *job,
+                       struct compiler_needs *needs, const char *plugin)
+{
+    char *linker;
+    if (ask(job, needs, (const char *[]){"-print-prog-name=ld", NULL},
+            &linker)) {
+        linker[strcspn(linker, "\n")] = '\0';
+        add_program(needs, linker, plugin);
+        if (text_ends_with(linker, "-ld")) {
+            add_program(needs, "ld", plugin);
+        }
+    }
+    free(linker);
+}
+
 /* Add the program of one step of a build, and the files that it is given. */
 static void add_step(const struct compile_job *job,
                      struct compiler_needs *needs, char *line)
@@ -145,13 +163,7 @@ static void add_step(const struct compile_job *job,
 
     /* gcc leaves it to this program to start the linker. */
     if (strcmp(text_base_name(program), "collect2") == 0) {
-        char *linker;
-        if (ask(job, needs, (const char *[]){"-print-prog-name=ld", NULL},
-                &linker)) {
-            linker[strcspn(linker, "\n")] = '\0';
-            add_program(needs, linker, plugin);
-        }
-        free(linker);
+        add_linker(job, needs, plugin);
     }
 }
 

@@ -147,8 +147,9 @@ expect 2 'move /usr/include/class/ada' inside "$lab" build /usr/include/class/ad
 
 # ---- The limit on processes ----
 
-# This assembler only shows the limit that it has.
-cc -xc -o "$layer/prefix/bin/as" - <<'END'
+# This assembler only shows the limit that it has. It replaces the real one, because not every gcc searches PATH.
+assembler=$(realpath "$(command -v "$(cc -print-prog-name=as)")")
+cc -xc -o "$layer$assembler" - <<'END'
 #include <stdio.h>
 #include <sys/resource.h>
 #include <unistd.h>

@@ -17,7 +17,6 @@ int shard_in_role(const struct cluster *c, int role)
 
 char *moving_key(const struct cluster *c)
 {
-    enum { BEYOND_OTHER_KEYS = 1000 };
     static char key[KEY_BYTES];
     if (key[0] == '\0') {
         find_key(c, MOVING(c), &(int){BEYOND_OTHER_KEYS}, key);

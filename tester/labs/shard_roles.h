@@ -24,7 +24,10 @@ int group_in_role(const struct cluster *c, int role);
 #define THIRD(c)  group_in_role((c), 2)
 
 /* Write the next key of a shard, in the order "a0", "b1", ..., into KEY_BYTES
- * bytes. *tried counts the candidates, and begins at 0. */
+ * bytes. *tried is the number of the next candidate. The keys of deployment.h
+ * and sharded.h have the same form, so a test that uses those must begin at
+ * BEYOND_OTHER_KEYS to get a key that it may write. */
+enum { BEYOND_OTHER_KEYS = 1000 };
 void find_key(const struct cluster *c, int shard, int *tried, char *key);
 
 #endif

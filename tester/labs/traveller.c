@@ -42,7 +42,7 @@ static void run_write(struct cluster *c, struct background *call)
 void traveller_begin(struct cluster *c, struct traveller *t, const char *key,
                      const int *owners)
 {
-    int shard = shard_of(c, key), tried = 0;
+    int shard = shard_of(c, key), tried = BEYOND_OTHER_KEYS;
     LAB_ASSERT(owners[shard] == HOME(c));
     *t = (struct traveller){.mark = random_text(c, MARK_BYTES)};
     for (int i = NEAR_KEY; i <= MARK_KEY; i++) {

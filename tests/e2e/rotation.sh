@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tester/cluster/harness/rotation.c tester/cluster/scenario/rotated.c tester/cluster/rounds/chase.c rubrics
+# covers: tester/labs/shard_roles.* tester/labs/traveller.c
 # needs: mutants/fullraft/01-*.so mutants/raft/06-*.so
 #
-# A bug is caught whichever server it favours, from any first seed (docs/labs.md, "Roles").
+# A bug is caught whichever server it favours, from any first seed, and a correct solution
+# passes whoever plays the roles (docs/labs.md, "Roles").
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -73,4 +75,19 @@ shows 1 ' 3 failed' run "$scratch/shrunk.json" --seeds 3 --impl "$bug" --no-diag
 
 shows 1 ' 1 failed' test TestRoundsRaft --seed 9001 --seeds 100 --policy mixed --lab-state=warn --fail-fast -j 1 \
     --no-diagnosis --impl build/plain/mutants/raft/06-*.so
+
+# ---- The reference passes whichever shard moves ----
+
+# A grade has too few seeds to move every shard, so make designs can miss a fault of one. The
+# roles of shard_roles.h repeat after 30 seeds in shardkv1, and after 24 in shardkv.
+passes_all_roles() {
+    shows 0 '^pass ' test "$@" --seed $((RANDOM + 1)) --seeds 30 --policy mixed --no-diagnosis --json "$scratch/roles.json"
+    json_has "$scratch/roles.json" ".passed == $((30 * $#))"
+}
+passes_all_roles TestPhasesChange TestPhasesDelete
+thorough || facts_exit
+
+grep -lE '\b(MOVING|HOME|AWAY|moving_key|(shard|group)_in_role)\(' tester/labs/*.c >"$scratch/files"
+mapfile -t tests < <(jq -r --rawfile files "$scratch/files" '.[] | select(.file | inside($files)).name' "$scratch/tests.json")
+passes_all_roles "${tests[@]}"
 facts_end

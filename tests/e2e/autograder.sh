@@ -77,7 +77,7 @@ contained() {
 
 # json_holds <what> <file> <condition of jq>
 json_holds() {
-    cp "$2" "$out" && jq -e "$3" "$2" >/dev/null
+    cp "$2" "$out" && is_true "$3" "$2"
     fact "$1" $?
 }
 
@@ -173,7 +173,7 @@ if thorough; then
     for minutes in 0.75 1.5 4 12; do
         echo "{\"labs\": [\"raft\"], \"minutes\": $minutes}" >"$home/source/settings.json"
         gradescope namespaces $compact
-        ! jq -e "$score > 0" "$results" >/dev/null || break
+        ! is_true "$score > 0" "$results" || break
     done
     json_holds "when time runs out, what was earned stays" "$results" "$score == 1"
 fi

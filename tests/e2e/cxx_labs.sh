@@ -39,7 +39,7 @@ for description in course/labs/*/lab.json; do
     shows 0 '\.cpp' build "$scratch/$name" --lab "$name" --cage weak -o "$scratch/skeleton.so"
     has_no 'pp:.*warning'
     shows 1 '^0 passed, 1 failed' test "$first" --lab "$name" --impl "$scratch/skeleton.so" --no-diagnosis
-    if jq -e .built_in "$description" >/dev/null; then
+    if is_true .built_in "$description"; then
         holds "the solution of $name links" g++ "${race_flags[@]}" -o "$scratch/solved.so" "${objects[@]}"
         shows 0 '^1 passed, 0 failed' test "$first" --lab "$name" --impl "$scratch/solved.so" --race
     fi

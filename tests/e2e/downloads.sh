@@ -282,6 +282,6 @@ CC=none grades 0 '\|zoë,graded,10,' plain
 jq '.parts[0].tests += [{test: "TestReElection2A", points: 1}]' rubric.json >more.json
 cp plain.out/reports/bo/report.json before.json
 shows 0 '^bo is graded again: the rubric' batch plain --rubric more.json --out plain.out
-holds 'the first test did not' jq -se '.[0].tests[0] == .[1].tests[0] and .[1].score == 11' \
+holds 'the first test did not' is_true_of_list '.[0].tests[0] == .[1].tests[0] and .[1].score == 11' \
     before.json plain.out/reports/bo/report.json
 facts_end

@@ -76,9 +76,8 @@ while read -r story; do
     grep -o '{"runs":.*}' "$mine/build/$story.html" >"$scratch/$story.json"
     # shellcheck disable=SC2016 # for jq
     holds "the page has $story, with and without its rule" \
-        jq -en --slurpfile told "tester/debug/playground/stories/$story.json" \
-        'input | .stories == $told and .saved.result.runs[0].verdict == "pass" and (.saved.planted.runs | length) == 1' \
-        "$scratch/$story.json"
+        is_true '.stories == $told and .saved.result.runs[0].verdict == "pass" and (.saved.planted.runs | length) == 1' \
+        "$scratch/$story.json" --slurpfile told "tester/debug/playground/stories/$story.json"
 done < <(sed -n 's/^\*\*Story\.\*\* .make play STORY=\([a-z0-9-]*\).*/\1/p' "$mine/README.md")
 counted 'stories of the text' $stories 5
 rejects "no recording of a story 'figure8'; choose one of: .* figure-8 " play --story figure8

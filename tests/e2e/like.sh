@@ -30,7 +30,7 @@ shows 0 '^1 passed' run "$scratch/READER.JSON"
 shows 0 '^3 passed' run $data/faults.json
 has '20\. the clock of server 4 runs 2\.5% slow$'
 "$lab" view "$scratch/faults.tape" --format json >"$scratch/events"
-holds 'the clock drifts and jumps' jq -se 'any(.name == "set_clock" and .server == 4 and .args[0].value == 975) and
+holds 'the clock drifts and jumps' is_true_of_list 'any(.name == "set_clock" and .server == 4 and .args[0].value == 975) and
     any(.name == "step_clock" and .args[0].value == -3000)' "$scratch/events"
 
 # Shrinking tries any of these steps in any state, so none may upset a correct solution.

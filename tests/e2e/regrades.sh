@@ -68,7 +68,7 @@ shows 0 '^confirmed$' "${appeal[@]}" --rubric "$kept"
 has '^seal: valid$'
 shows 2 ' with --batch$' appeal published.json --impl class/ada.c --rubric "$kept"
 shows 0 '' batch --again grades --rubric "$kept"
-holds 'the grade has its seeds and its seal again' jq -se \
+holds 'the grade has its seeds and its seal again' is_true_of_list \
     'map([.score, .rubric_hash, .seal.key, .tests[].runs[].seed]) | .[0] == .[1]' published.json $report
 remarks grades newer-tests 'length == 0'
 
@@ -217,7 +217,7 @@ remarks stopped changed 'map(.text | [scan("[0-9]+")]) == [["20", "19"], ["7", "
 
 # The rubric has gained a test since, and the folder is no longer where it was.
 for stored in "$root"/tests/releases/stored/*/grades/.batch.json; do
-    jq -e .command "$stored" >/dev/null || continue
+    is_true .command "$stored" || continue
     cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "${stored%/*/*}"/{grades,submissions,*.json} . || exit 2
     seq 32 >key && cp $report published.json
     jq '.parts[1].tests += [{test: "TestRPCBytes2B"}]' "${stored%/*/*}/rubric.json" >rubric.json
@@ -225,7 +225,7 @@ for stored in "$root"/tests/releases/stored/*/grades/.batch.json; do
     shows 0 "TestRPCBytes2B.* --rubric $kept\$" batch --again grades --check
     printf '%s\n' name,points,reason ada,1,appeal >corrections.csv
     shows 0 '' batch --again grades --rubric "$kept" --corrections corrections.csv
-    holds 'only the correction changes the grade' jq -se \
+    holds 'only the correction changes the grade' is_true_of_list \
         '.[1].score -= 1 | map([.score, .rubric_hash, .seal.key]) | .[0] == .[1]' published.json $report
     remarks grades changed 'map(.submissions[]) == ["ada"]'
     remarks grades other-build 'length == 1'

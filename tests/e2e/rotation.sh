@@ -60,7 +60,7 @@ like() {
 }
 first_voters_are() {
     shows 0 '^pass ' replay "$2" --seed 3 --trace "$scratch/trace"
-    holds "the first voters are the set $1" jq -se "map(select(.name == \"voters\"))[0].args[0].value == $1" "$scratch/trace"
+    holds "the first voters are the set $1" is_true_of_list "map(select(.name == \"voters\"))[0].args[0].value == $1" "$scratch/trace"
 }
 first_voters_are 4 TestMembersGrowFromOne
 like '' && first_voters_are 1 "$scratch/like.json"

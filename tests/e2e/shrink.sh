@@ -24,7 +24,7 @@ shrinks() {
 
 # states <jq filter>: of the scenario.
 states() {
-    jq -e "$1" "$file" >"$out"
+    is_true "$1" "$file"
     fact "its file has $1" $?
 }
 

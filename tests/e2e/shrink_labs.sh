@@ -50,7 +50,7 @@ while read -r name mutant test seed steps says; do
     "$lab" run "$scratch/s.json" >"$out" 2>&1
     has ' 0 failed'
 
-    jq -e .like "$scratch/s.json" >/dev/null || continue
+    is_true .like "$scratch/s.json" || continue
     # Clerks are numbered by their first mention, as in the run.
     json_has "$scratch/s.json" '(.steps[0].do | IN("test", "episode")) or
         ([.steps[] | .clerk // (.from | strings | ltrimstr("clerk ") | tonumber)] | unique | . == [range(length)])'

@@ -36,7 +36,7 @@ shrinks() {
     # A tape cannot repeat a check in another run, so look at the calls themselves.
     shows 0 '^(pass|not applicable) ' replay "$scratch/s.tape" --trace "$scratch/events"
     # shellcheck disable=SC2016 # variables of jq
-    holds "all calls of the reference return" jq -se \
+    holds "all calls of the reference return" is_true_of_list \
         'map(select(.kind == "call")) as $calls | map(select(.kind == "return")) as $returns |
         ($calls | length) > 0 and ($calls | length) == ($returns | length)' "$scratch/events"
 }
@@ -48,7 +48,7 @@ shrinks TestOneClientUnreliableLock 1 3 'kvlock_acquire of clerk'
 mutant kv/10
 shrinks TestLeaderPartitionRSM 1 3 'rsm_submit has not returned'
 # The test's own commands must never be committed, which is fair only with all its faults.
-holds 'a command that is left may be committed' jq -se \
+holds 'a command that is left may be committed' is_true_of_list \
     'map(select(.function == "rsm_submit" and .kind == "call") | .value) | unique | length == 1' "$scratch/events"
 
 one_server_less='s/replicas_new(config->count,/replicas_new(config->count - 1,/'

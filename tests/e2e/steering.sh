@@ -41,7 +41,7 @@ shows 3 'server 0 did not save a snapshot within 10 s' test TestStrictOldSnapsho
     --impl build/plain/mutants/raft/05-snapshot-not-saved.so
 
 for story in tester/debug/playground/stories/*.json; do
-    jq -e '.clerks or .groups' "$story" >/dev/null && continue
+    is_true '.clerks or .groups' "$story" && continue
     jq 'del(.rule) | .steps[] |= del(.expect, .usually, .differs, .ask, .without) + {may_refuse: true}' \
         "$story" >"$scratch/story.json"
     shows 0 '^1 passed' run "$scratch/story.json" --impl $right/one-way-pre-vote.so --log state

@@ -23,12 +23,6 @@ tests=(TestInitialElection2A TestBasicAgree2B)
 what=("${tests[@]}" "$right" "$wrong" --seed 5 --seeds 3 --policy 'mixed,pct' --shard-seeds 2)
 calm=$scratch/calm s=$scratch/s
 
-# jq_holds <what> <arguments of jq...>
-jq_holds() {
-    jq -e "${@:2}" >"$out" 2>&1
-    fact "$1" $?
-}
-
 copy() { rm -rf "$s" && cp -r "$calm" "$s"; }
 
 # ---- Wrong usage --------------------------------------------------------------
@@ -67,19 +61,19 @@ has 'replay TestBasicAgree2B --seed 5 .* --policy pct$'
 read -r -a replay < <(sed -n 's/^ *replay: //p' "$out")
 shows 2 . replay # the sweep has left no "last failure"
 lab=${replay[0]} shows 1 'no commit without a majority' "${replay[@]:1}"
-jq_holds "each plug-in and policy has runs of its own" \
-    '[.results[].digest] | unique | length == 4' "$calm/report.json"
+holds "each plug-in and policy has runs of its own" \
+    is_true '[.results[].digest] | unique | length == 4' "$calm/report.json"
 
 shows 1 'in 4 shards' sweep "${what[@]}" --shard-seeds 3 -o "$scratch/other" -j 1
-jq_holds "the size of shards does not change results" \
-    -s '.[0].results == .[1].results' {"$calm","$scratch/other"}/report.json
+holds "the size of shards does not change results" \
+    is_true_of_list '.[0].results == .[1].results' {"$calm","$scratch/other"}/report.json
 
 copy
 shows 1 "$total" sweep "${what[@]}" -o "$s" --driver /bin/false
 rm "$s"/shards/[1-7].json
 shows 3 '^4 passed, 0 failed, 20 missing$' merge "$s"
-jq_holds "the report names the missing shards" \
-    '.missing_shards == [range(1; 8)] and .missing == 20' "$s/report.json"
+holds "the report names the missing shards" \
+    is_true '.missing_shards == [range(1; 8)] and .missing == 20' "$s/report.json"
 shows 1 "$total" merge "$s" "$calm" "$s"
 same "$s" "from folders that overlap"
 shows 2 'the driver .* has failed' sweep -o "$s" --driver /bin/false

@@ -32,8 +32,8 @@ dead_machine() {
     power_off "$victim"
     wait $sweep
     status=$?
-    [ $status = 1 ] && jq -e '.shards == 20 and (.cost.hosts |
-        add == 20 and length > 1 and all(keys[]; test("^n[1-4]$")))' "$s/report.json" >/dev/null
+    [ $status = 1 ] && is_true '.shards == 20 and (.cost.hosts |
+        add == 20 and length > 1 and all(keys[]; test("^n[1-4]$")))' "$s/report.json"
     fact "20 shards on 4 machines, of which $victim dies" $? "$(jq -c .cost.hosts "$s/report.json")"
     same "$s" "as on one machine"
     boot "$victim"

@@ -53,7 +53,7 @@ expect 0 '^ok right, secret 3: ' "${designs[@]}" SECRETS=3-3 ONLY=right
 has '^1 passed, 0 failed'
 expect 2 'or a range such as' "${designs[@]}" SECRETS=3-2
 holds 'a finished grade is kept' test "$scratch"/graded/*/1/right.json -ot "$scratch/resumed"
-holds 'each secret has its own seeds' jq -es 'map(.tests[0].runs[0].seed) | .[0] != .[1]' "$scratch"/graded/*/[12]/right.json
+holds 'each secret has its own seeds' is_true_of_list 'map(.tests[0].runs[0].seed) | .[0] != .[1]' "$scratch"/graded/*/[12]/right.json
 
 # ---- Targets that write in the checkout ----
 

@@ -117,7 +117,7 @@ has "extensions.csv:5: the row for 'Pia Pine' is empty"
 has '^for the staff: Ian Ironwood_96 now passes tests that no earlier upload passed \(1\)'
 holds 'one student has no time for 2A' grep -E '^<tr data-code=doubtful-time><td><a href="reports/Ray%20Rowan[^<]*</a><td>' 2B/index.html
 holds 'the scores for 2B' "$course" check_book moodle.csv 2B/gradebook.csv Grade 4 1
-holds 'the second deadline has seeds of its own' jq -se 'map([.tests[0].runs[].seed]) | .[0] - .[1] == .[0] and all(length > 0)' \
+holds 'the second deadline has seeds of its own' is_true_of_list 'map([.tests[0].runs[].seed]) | .[0] - .[1] == .[0] and all(length > 0)' \
     2A/reports/birchbo_*/report.json '2B/reports/Bo Birch_129/report.json'
 json_has '2B/reports/Bo Birch_129/report.json' '.tests[3] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
 ! grep -rlE 'behind\.json|short log loses' 2B/reports/*/student >"$out"
@@ -146,9 +146,9 @@ fact 'scores that stay the same are not listed' $?
 holds 'the scores after the regrade' "$course" check_book moodle.csv 2B/gradebook.csv Grade 5 0.75
 holds 'pictures survive it' test -s '2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.html'
 shows 0 '^seal: valid' appeal '2B/reports/Bo Birch_129/report.json' --course staff
-holds 'the runs are unchanged' jq -se 'map([.tests[].runs]) | .[0] == .[1] and .[0][2][0].verdict == "pass"' \
+holds 'the runs are unchanged' is_true_of_list 'map([.tests[].runs]) | .[0] == .[1] and .[0][2][0].verdict == "pass"' \
     '2B/reports/Bo Birch_129/report.json' '2B/earlier/Bo Birch_129/1/report.json'
-holds 'the published report is kept' jq -e '.score == 30' '2B/earlier/Bo Birch_129/1/report.json'
+holds 'the published report is kept' is_true '.score == 30' '2B/earlier/Bo Birch_129/1/report.json'
 sed -i 's/"grace_minutes": 15/"grace_minutes": 16/' staff/course.json
 shows 2 '^the score of Lou Larch_119 has changed from 37 to 40' "${second[@]}"
 cp 2B/grades.csv "$out"

@@ -24,7 +24,7 @@ passes() {
         --json "$report" >"$out" 2>&1
     status=$?
     [ $status = 0 ] && ! grep -q warning "$out" &&
-        jq -e '.passed > 40 and all(.tests[].runs[]; (.advice_count // 0) == 0)' "$report" >/dev/null
+        is_true '.passed > 40 and all(.tests[].runs[]; (.advice_count // 0) == 0)' "$report"
     fact "$1 passes ${*:3} with seed $2" $? "$(grep -v '^pass' "$out")"
     local found
     found=$(jq -r '[.tests[] | select(.not_applicable > 0).name] | sort | join(" ")' "$report")

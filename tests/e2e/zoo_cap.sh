@@ -26,7 +26,7 @@ grades() {
         "$lab" grade --rubric "$scratch/rubric.json" --impl "$plug_in" --seed "$seed" \
             --no-judge -j 1 --json "$report" >"$out" 2>&1
     status=$?
-    jq -e "$4" "$report" >/dev/null
+    is_true "$4" "$report"
     fact "$1 with bug $2${3:+ that $3}: $4" $?
 }
 

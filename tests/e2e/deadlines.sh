@@ -3,6 +3,7 @@
 # covers: tester/grade/lateness.* tester/grade/standing.* tests/support/term_model.py
 # covers: tester/grade/class/previous.* tester/grade/class/inherit.* tester/grade/class/moves.*
 # covers: tester/grade/class/ledger* tester/grade/class/records.*
+# thorough-needs: stored-samples
 #
 # A batch inherits the term from the batches before it (docs/deadlines.md).
 set -u
@@ -112,7 +113,7 @@ remarks 2C not-carried '[["bo"]]'
 
 # These batches had no times, and so deducted nothing.
 count=0
-for stored in "$root"/tests/releases/stored/*/grades; do
+for stored in "$root"/build/stored/*/grades; do
     jq '.deadline = "2027-02-01T23:59:00Z" | .late_penalty = 0.1' "$stored/../rubric.json" >stored.json
     cp -n "$stored"/../*.json .
     shows 0 '' batch b 2A --points classic --rubric stored.json --previous "$stored" --submitted 2027-02-03T20:00Z --out after
@@ -120,7 +121,7 @@ for stored in "$root"/tests/releases/stored/*/grades; do
     json_has after/reports/cy/report.json '.tests[0].late_share == 0.2'
     count=$((count + 1))
 done
-holds 'every release was tried' test "$count" = "$(find "$root/tests/releases/stored" -mindepth 1 -maxdepth 1 -type d | wc -l)"
+counted releases $count "$(find "$root/tests/releases/stored" -name '*.tar.xz' | wc -l)"
 
 # ---- Mistakes, and folders that move ----
 

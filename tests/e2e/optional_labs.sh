@@ -2,7 +2,7 @@
 # group: labs
 # level: thorough
 # covers: course/labs labapi tools/mutants
-# needs: plain-kit
+# needs: plain-kit stored-samples
 #
 # The labs that use only labapi/. The reference earns all points and the skeleton none.
 # Each patch in mutants/ breaks the rule that its row of "Common mistakes" or its line Rule: promises.
@@ -45,7 +45,7 @@ for patch in course/labs/*/mutants/right/*.patch; do
 done
 
 # So does the first reference of pb, which misses two restarts. The present one gets no warning.
-old=tests/releases/stored/9fcce2c/solutions/pb
+old=build/stored/9fcce2c/solutions/pb
 shows 0 'linearizability' test TestPBAlone --lab pb --impl $old --judge
 shows 0 'service recovers' test TestPBBackupFails --lab pb --impl $old --seeds 20
 shows 0 '^80 passed' test TestPBAlone TestPBBackupFails --lab pb --seeds 40

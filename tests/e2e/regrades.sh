@@ -3,6 +3,7 @@
 # covers: tester/cli/batch_command.* tester/cli/cmd_batch.c tester/grade/earlier.*
 # covers: tester/grade/class/results.* tester/grade/class/out_folder.c
 # covers: tester/grade/kept_rubric.* tester/grade/class/new_terms.* tests/releases/stored
+# thorough-needs: stored-samples
 #
 # A batch remembers its terms and its results (docs/deadlines.md, "Regrading").
 set -u
@@ -216,7 +217,7 @@ remarks stopped changed 'map(.text | [scan("[0-9]+")]) == [["20", "19"], ["7", "
 # ---- What the releases stored ---------------------------------------------------------------
 
 # The rubric has gained a test since, and the folder is no longer where it was.
-for stored in "$root"/tests/releases/stored/*/grades/.batch.json; do
+for stored in "$root"/build/stored/*/grades/.batch.json; do
     is_true .command "$stored" || continue
     cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "${stored%/*/*}"/{grades,submissions,*.json} . || exit 2
     seq 32 >key && cp $report published.json
@@ -231,5 +232,5 @@ for stored in "$root"/tests/releases/stored/*/grades/.batch.json; do
     remarks grades other-build 'length == 1'
     reached=$((${reached:-0} + 1))
 done
-counted 'stored batches' "${reached:-0}" "$(grep -l '"command"' "$root"/tests/releases/stored/*/grades/.batch.json | wc -l)"
+counted 'stored batches' "${reached:-0}" "$(grep -l '"command"' "$root"/build/stored/*/grades/.batch.json | wc -l)"
 facts_end

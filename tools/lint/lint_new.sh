@@ -19,7 +19,7 @@ moved=$({
     $1 == "A" { is_new[$2] = 1 }
     $1 != "A" { is_new[$3] = is_new[$2] }
     END { for (file in is_new) if (!is_new[file]) print file }')
-files=$(grep -vxFe "$moved" <<<"$files" | grep -v '^tests/releases/stored/')
+files=$(grep -vxFe "$moved" <<<"$files")
 
 # check <pattern of names> <command...>: {} in the command stands for each file.
 check() {

@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# group: platforms
+# level: thorough
+# covers: tests/releases/stored tests/support/release_samples.sh
+# covers: base lincheck raftcore traft hosts/cluster labapi raftapi sim/plugin* sim/image tester course/handout
+# covers: :!tester/labs :!tester/cluster/oracle :!tester/debug/diagnose :!tester/debug/variables :!**/*.md
+# needs: lib plain-kit stored-samples
+#
+# Opens the files of each release that the stage releases leaves out. A new source counts as
+# a reader of stored files unless its folder is excluded above.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+. tests/support/release_samples.sh
+
+count=0
+for release in "$stored"/*/; do
+    commit=$(basename "$release")
+    [[ $commit == "$newest" || $commit == "$oldest" ]] && continue
+
+    open_samples "$release"
+    count=$((count + 1))
+done
+counted 'other releases' $count $(($(find "$root/tests/releases/stored" -name '*.tar.xz' | wc -l) - 2))
+
+# The test data may know a release that this checkout does not.
+if thorough && [ -n "$outside" ]; then
+    for release in "$outside"/*/; do
+        [ -d "$stored/$(basename "$release")" ] || open_samples "$release"
+    done
+fi
+facts_end

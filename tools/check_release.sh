@@ -14,7 +14,7 @@ for row in "${rows[@]}"; do
     name=${row%% *}
     ! grep -qxF -- "$name" <<<"$kept" || continue
     # shellcheck disable=SC2086 # a list of targets and variables
-    tools/stages.sh run "$name" env -u STAGES make -k DEV=1 CI=true $row || exit
+    tools/stages.sh run --uncounted "$name" env -u STAGES make -k DEV=1 CI=true $row || exit
 done
 
 AGAIN_PREFIX='' tools/stages.sh sum "${names[@]}"

@@ -174,7 +174,7 @@ printf '#!/bin/sh\necho clang-format version 19.1.7\n' >"$scratch/bin/clang-form
 chmod +x "$scratch/bin/clang-format"
 tree base/x.c "$head"
 expect 0 '^skipped in style: formatting' env PATH="$scratch/bin:$PATH" STAGES="$scratch" CI= \
-    tools/stages.sh run style "$lint" "$scratch/tree"
+    tools/stages.sh run --uncounted style "$lint" "$scratch/tree"
 if needs shellcheck; then
     plant tools/x.sh 'SC2086' "#!/bin/sh
 echo \$1"

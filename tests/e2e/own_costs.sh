@@ -91,4 +91,4 @@ blamed=$(sed -n 's/^  nothing forgotten: \(server [0-9]*\) .*/\1/p' "$out")
 has "^ {10}.* $blamed( |$)"
 has_no '.{81}'
 
-facts_exit
+facts_end

@@ -11,7 +11,7 @@ unset MAKEFLAGS MAKELEVEL STAGES STAGE_GOALS CI EXHAUSTIVE
 export RAFTLAB_TESTDATA=$scratch/data PATH=$scratch/bin:$PATH scratch
 
 mkdir -p "$scratch"/{bin,data,tree/{lib,tests/{e2e,support}}} &&
-    cp --parents -t "$scratch/tree" tools/{mk/checks.mk,{stages,resume,declared,check_release}.sh} &&
+    cp --parents -t "$scratch/tree" tools/{mk/checks.mk,{stages,log_faults,resume,declared,check_release}.sh} &&
     grep '^quoted =' Makefile >"$scratch/tree/Makefile" && cd "$scratch/tree" || exit 2
 touch lib/a.c tests/targets.txt "$scratch/data/history"
 cat >>Makefile <<'M'
@@ -29,7 +29,7 @@ chmod +x "$scratch/bin/dpkg-query"
 
 # write_stage <name> <group>: it notes that it ran, and then does what $scratch/NAME says.
 write_stage() {
-    printf '%s\n' '#!/bin/sh' "# group: $2" "echo $1 >>\"\$scratch/ran\"" ". \"\$scratch/$1\"" >"tests/e2e/$1.sh"
+    printf '%s\n' '#!/bin/sh' "# group: $2" "echo $1 >>\"\$scratch/ran\"" ". \"\$scratch/$1\" && echo 1 passed, 0 failed" >"tests/e2e/$1.sh"
     chmod +x "tests/e2e/$1.sh" && echo true >"$scratch/$1"
 }
 write_stage one tools

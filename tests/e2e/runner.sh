@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # group: smoke
-# covers: tools/stages.sh tools/changed.sh tools/declared.sh tools/affected.py tools/timed.sh .ci/run
+# covers: tools/stages.sh tools/log_faults.sh tests/support/facts.sh
+# covers: tools/changed.sh tools/declared.sh tools/affected.py tools/timed.sh .ci/run
 #
 # tools/stages.sh hides neither a skip nor a stage that ends badly, and make
 # check-changed leaves out nothing that a change needs.
@@ -12,18 +13,19 @@ export STAGES=$scratch/stages CI='' MAY_SKIP=''
 printf 'ok 2 - cage # %s no sandbox\n' SKIP >"$scratch/all"
 echo '1 passed, 0 failed, 199 skipped' | cat "$scratch/all" - >"$scratch/some"
 
-shows 0 '^1 passed, 0 failed$' run plain true
-shows 1 '^0 passed, 1 failed$' run broken false
+shows 0 '^1 passed, 0 failed$' run --uncounted plain true
+shows 1 '^0 passed, 1 failed$' run --uncounted broken false
+shows 1 '^0 passed, 1 failed$' run silent true
 shows 1 '^0 passed, 1 failed$' run empty echo '0 passed, 0 failed'
 shows 1 '^5 passed, 1 failed$' run died sh -c 'echo 5 passed, 0 failed; exit 3'
-shows 0 '^0 passed, 0 failed, 1 skipped$' run all cat "$scratch/all"
+shows 0 '^0 passed, 0 failed, 1 skipped$' run --uncounted all cat "$scratch/all"
 shows 0 '^skipped in some: cage: no sandbox' run some cat "$scratch/some"
 shows 0 '^2 passed, 0 failed, 200 skipped$' sum plain some all
 shows 1 '^again: make check-broken$' sum plain broken
 CI=true shows 0 '^1 passed' sum plain
 CI=true shows 1 'a skip is an error' sum plain some
 CI=true MAY_SKIP=sandbox shows 0 '199 skipped$' sum plain some
-shows 0 '1 skipped$' run data printf 'ok 1 - etcd # %s no test data (RAFTLAB_TESTDATA)\n' SKIP
+shows 0 '1 skipped$' run --uncounted data printf 'ok 1 - etcd # %s no test data (RAFTLAB_TESTDATA)\n' SKIP
 CI=true RAFTLAB_TESTDATA='' shows 0 '^skipped in data: etcd' sum plain data
 CI=true RAFTLAB_TESTDATA='' shows 1 'a skip is an error' sum data some
 CI=true RAFTLAB_TESTDATA=absent shows 1 'a skip is an error' sum plain data
@@ -38,6 +40,86 @@ expect 1 '^1 passed, 2 failed$' facts 'counted rows 3 3; counted rows 2 3; count
 expect 1 '^1 passed, 2 failed$' facts 'has_no a; holds x echo a; has_no a'
 printf '%s\n' '. tests/support/facts.sh' 'inner() { holds x false; }' inner >"$scratch/a.sh"
 expect 1 '^#   at .*/a.sh:2, called from .*/a.sh:3$' bash "$scratch/a.sh"
+
+expect 1 '^0 passed, 1 failed$' facts 'tally printf "not ok 1\n7 passed, 0 failed\n"'
+
+# ---- The log decides ----
+
+# stage_with <line>: runs a stage that has this line between two checks which pass.
+stage_with() {
+    printf '%s\n' 'set -u' '. tests/support/facts.sh' 'holds before true' "$1" 'holds after true' facts_end >"$scratch/a.sh"
+    THOROUGH='' "$lab" run script bash "$scratch/a.sh"
+}
+
+# Each mistake is tried in each place that can lose a count or a message.
+# shellcheck disable=SC2016 # the text of a script
+mistakes=('holds x false' 'hass x' '! hass x 2>/dev/null' 'counted rows "$(true)" 5' ': "$unset_name"'
+    'cd /none' 'fact x $((1 / 0))' 'eval "if"' 'sh -c hass')
+places=('%s' 'echo a | while read -r x; do %s; done' '(%s)' '%s; exit 0' 'for i in 1 2; do %s; done' '{ %s; } & wait')
+for mistake in "${mistakes[@]}"; do
+    for place in "${places[@]}"; do
+        expect 1 '^FAIL +script' stage_with "${place/\%s/"$mistake"}"
+    done
+done
+
+while read -r wanted word line; do
+    expect "$wanted" "^$word +script" stage_with "$line"
+done <<'T'
+0 ok   true
+0 ok   sleep 600 & kill -KILL $!; wait $!
+0 ok   thorough || facts_exit
+0 ok   exhaustive || facts_exit
+0 ok   facts_exit 'this form ends here'
+0 skip needs /none || facts_exit
+0 skip (skip x y)
+1 FAIL exit 0
+1 FAIL false || facts_exit
+1 FAIL true && facts_exit
+1 FAIL needs /none; holds x true; facts_exit
+T
+expect 1 'has a reason to end early' stage_with $'! thorough || true\nfalse || facts_exit'
+FAIL_FAST=1 expect 1 '^1 passed, 1 failed$' stage_with 'holds x false'
+
+# ---- A stage that hangs is stopped, with all that it has started ----
+
+is_gone() { ! grep -sq '^State:.[^Z]' "/proc/$1/status"; }
+STAGE_LIMIT_S=1 shows 1 '^not ok - the stage hangs' run hangs \
+    bash -c "echo 1 passed, 0 failed; (trap '' TERM; echo \$BASHPID >'$scratch/pid'; while :; do sleep 1; done) & wait"
+[ ! -s "$scratch/pid" ] || eventually is_gone "$(<"$scratch/pid")"
+fact 'a child that ignores SIGTERM is gone, too' $?
+
+# shellcheck disable=SC2016 # for make
+expect 0 '^[1-9][0-9]{3,}$' make -s -f Makefile -f <(echo 'check-new: ; @echo $$STAGE_LIMIT_S') check-new
+
+# ---- JSON ----
+
+printf '\n' >"$scratch/blank.json"
+echo '{"a": [1, 2]}' >"$scratch/one.json"
+echo '{"a": [2]} {"a": [1]}' >"$scratch/two.json"
+echo '{"a": [1]} {' >"$scratch/cut.json"
+while read -r wanted check expression files; do
+    # shellcheck disable=SC2086 # a list of files
+    (cd "$scratch" && "$check" "$expression" $files) 2>"$out"
+    fact "$check $expression $files is $wanted" $((($? == 0) != wanted))
+done <<'T'
+1 is_true         .a[]>0        one.json
+0 is_true         .a[]==2       one.json
+0 is_true         .b            one.json
+0 is_true         empty         one.json
+0 is_true         .a==[1]       two.json
+0 is_true         .a==[1]       cut.json
+0 is_true         true          blank.json
+0 is_true         true          /dev/null
+0 is_true         true          absent.json
+1 is_true_of_list length==3     one.json two.json
+0 is_true_of_list .[].a==[1]    two.json
+0 is_true_of_list length==1     one.json blank.json
+0 is_true_of_list .[0].b==.[1].b one.json absent.json
+T
+grep -nE 'jq( +-\w+)* +(-[a-z]*e|--exit-status)' tests/e2e/*.sh tests/support/*.sh | grep -v '^tests/support/facts.sh:' >"$out"
+fact "no script relies on jq's own status" $(($? != 1))
+
+# ---- Times ----
 
 for i in {1..11}; do echo "$i 0,25 $((2 * i)).5" >"$STAGES/s$i.time"; done
 shows 0 '^ +11 s,  22.75 s of CPU  s11$' longest s{1..11}
@@ -57,11 +139,11 @@ expect 0 ': [12] s of CPU, [1-9][0-9]* s of real time' \
 # ---- A stage whose prerequisite fails is named, whatever it said last time ----
 
 cat >"$scratch/stages.mk" <<'M'
-made := $(call stage,built,smoke,,true) $(call stage,unbuilt,smoke,fails-to-build,true)
+made := $(call uncounted,built,smoke,,true) $(call uncounted,unbuilt,smoke,fails-to-build,true)
 fails-to-build: ; @false
 M
 for goal in check check-short check-ci check-all; do
-    shows 0 '^1 passed' run unbuilt true
+    shows 0 '^1 passed' run --uncounted unbuilt true
     expect 2 '^Did not run, because a prerequisite failed: unbuilt$' \
         make -s -f Makefile -f "$scratch/stages.mk" $goal {QUICK,SHORT_FORMS,IN_CI,ALL}='unbuilt built'
     has '^again: make check-unbuilt$'
@@ -144,8 +226,8 @@ thorough || facts_exit
 # ---- A stage must make the targets that it stands for ----
 
 cd "$root" || exit 2
-shows 1 '^It did not run make site' run site-all make -n -o site site
-shows 0 '^1 passed' run site-all make -o site site
+shows 1 '^It did not run make site' run --uncounted site-all make -n -o site site
+shows 0 '^1 passed' run --uncounted site-all make -o site site
 
 # ---- What the record selects ----
 

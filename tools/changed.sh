@@ -2,7 +2,8 @@
 # Prints the stages that cover what differs from a commit, for make check-changed:
 # scripts by their "covers:" lines, and the unit tests of each changed folder. Any path
 # but a document also selects "hashes", whose results choose mutants and correct
-# solutions. If no stage covers some path, it says so and prints "check".
+# solutions. Any path but a stage's script or a unit test also selects "check", which
+# stands for the stages that every change gets; a "covers:" line only adds to those.
 # Usage, in the root: tools/changed.sh [--paths] COMMIT     --paths prints what differs
 set -uo pipefail -o noglob
 export LC_ALL=C
@@ -22,34 +23,35 @@ changed() {
 
 [ -z "$only_paths" ] || { changed; exit; }
 
-declare -A covers
+declare -A covers is_stage
 while IFS=: read -r script key value; do
     case $key in
-    group) [ "$value" = none ] || covers[$script]+=" tests/e2e/$script.sh" ;;
+    group) [ "$value" = none ] || is_stage[tests/e2e/$script.sh]=$script ;;
     covers) covers[$script]+=" $value" ;;
     esac
 done < <("$(dirname "$0")/declared.sh")
 
-paths=$(changed) || exit 2
-covered='' stages=()
+stages=()
 for script in "${!covers[@]}"; do
     # shellcheck disable=SC2086 # a list of pathspecs
     found=$(changed ${covers[$script]}) || exit 2
-    [ -z "$found" ] || stages+=("$script") covered+=$found$'\n'
+    [ -z "$found" ] || stages+=("$script")
 done
-# Unit tests alone do not cover a source, because other folders use it.
-while read -r path; do
-    folder=${path#tests/unit/}
-    [[ $path != *.md && $folder == */* && -d tests/unit/${folder%%/*} ]] || continue
-    stages+=("plain-${folder%%/*}")
-    [ "$folder" = "$path" ] || covered+=$path$'\n'
-done <<<"$paths"
-! grep -qvE '\.md$|^$' <<<"$paths" || stages+=(hashes)
 
-mapfile -t rest < <(comm -23 <(sort -u <<<"$paths") <(sort -u <<<"$covered") | grep .)
-if [ ${#rest[@]} != 0 ]; then
-    others=" and $((${#rest[@]} - 1)) more"
-    echo "No stage covers ${rest[0]}${rest[1]:+$others}, so every short form runs as well." >&2
-    stages+=(check)
-fi
+paths=$(changed) || exit 2
+while read -r path; do
+    [ -n "$path" ] || continue
+    folder=${path#tests/unit/}
+
+    if [ -n "${is_stage[$path]-}" ]; then
+        stages+=("${is_stage[$path]}")
+    elif [[ $path != tests/unit/*/* ]]; then
+        stages+=(check)
+    fi
+
+    [[ $path != *.md ]] || continue
+    stages+=(hashes)
+    [[ $folder != */* || ! -d tests/unit/${folder%%/*} ]] || stages+=("plain-${folder%%/*}")
+done <<<"$paths"
+
 [ ${#stages[@]} = 0 ] || printf '%s\n' "${stages[@]}" | sort -u

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: labs
+# guards: grades
 # covers: tester/run/judge
 # needs: compact.so plugins/*.so
 #

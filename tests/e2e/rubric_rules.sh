@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# guards: grades
 # covers: tester/grade/* tester/run/rubric tester/cli/cmd_rubric.c
 # needs: mutants/raft/01-*.so mutants/raft/07-*.so
 #

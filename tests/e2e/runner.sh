@@ -168,6 +168,11 @@ mapfile -t scripts < <(grep -L '^# group: none' tests/e2e/*.sh | xargs basename 
 holds 'make check has the record, the starts and the libraries' lacks_none QUICK hashes starts plain-{sim,raftcore,traft,lincheck}
 holds 'CI has all of make check' lacks_none IN_CI "${quick[@]}"
 holds 'and what guards against lasting harm' lacks_none IN_CI leaks skeletons cage judge autograder right_designs releases
+mapfile -t guards < <(grep -l '^# guards:' tests/e2e/*.sh | xargs basename -s .sh | sed 's/$/-all/')
+listed IN_CI >"$scratch/forms-in-ci"
+holds 'CI has the thorough form of each guard' lacks_none forms-in-ci "${guards[@]}" {regrades,untested,judge,releases}-all
+listed CHANGED CHOSEN=check >"$scratch/changed"
+holds 'and so has a change to any source' lacks_none changed "${guards[@]}" cage "${quick[@]}"
 holds 'make check-all has all of CI, and every script' lacks_none ALL "${landing[@]}" "${scripts[@]}"
 holds 'the workflow runs each group' diff <(listed GROUPS) <(sed -n 's/.*{group: \([a-z]*\),.*/\1/p' .github/workflows/*.yml | sort)
 
@@ -182,13 +187,18 @@ has 'make check-all'
 
 # ---- What the scripts declare ----
 
-tools/declared.sh | sed -n 's/^[^:]*:covers://p' | sort -u >"$scratch/covers"
+tools/declared.sh | sed -n 's/^[^:]*:covers:\(:!\)\?//p' | sort -u >"$scratch/covers"
 if git rev-parse HEAD >/dev/null 2>&1; then
     while read -r path; do
         git --glob-pathspecs ls-files -co -- "$path" | grep -q . || echo "$path"
     done <"$scratch/covers" >"$out"
     [ -s "$scratch/covers" ] && [ ! -s "$out" ]
     fact 'each path that a script covers exists' $?
+
+    mapfile -t readers < <(tools/declared.sh | sed -n 's/^old_samples:covers://p')
+    git grep -lE '"raftlab[- ][a-z]+[/ ][0-9]' -- '*.[ch]' ':!tests' >"$scratch/formats"
+    [ -s "$scratch/formats" ] && ! git --glob-pathspecs ls-files -- "${readers[@]}" | grep -vxFf - "$scratch/formats" >"$out"
+    fact 'each source that names a stored format selects the samples of all releases' $?
 else
     skip 'the paths that scripts cover' 'no git checkout'
 fi
@@ -210,15 +220,22 @@ selects() {
     git reset -q --hard && git clean -qfd
 }
 selects '' true
-selects 'hashes plain-lib top' 'echo >lib/a.c'
-selects 'hashes inner plain-lib' 'echo >lib/inner/new.c'
-selects 'hashes inner plain-lib top' 'git mv lib/a.c lib/inner'
-selects inner 'echo >README.md'
+selects 'check hashes plain-lib top' 'echo >lib/a.c'
+selects 'check hashes inner plain-lib' 'echo >lib/inner/new.c'
+selects 'check hashes inner plain-lib top' 'git mv lib/a.c lib/inner'
+selects 'check inner' 'echo >README.md'
 selects 'hashes top' 'echo >>tests/e2e/top.sh'
 selects 'hashes plain-lib' 'echo >tests/unit/lib/test_a.c'
 selects 'check hashes' 'echo >>tests/e2e/apart.sh'
-selects 'check hashes plain-lib top' 'echo >lib/a.c; echo >other.c'
-has '^No stage covers other.c, so every short form runs'
+
+# A line "covers:" never takes a stage away, whichever path it names.
+for path in lib/a.c other.c README.md tests/e2e/{top,apart}.sh tests/unit/lib/test_a.c; do
+    echo >>"$path" && "$root/tools/changed.sh" HEAD >"$scratch/before"
+    printf '# group: tools\n# covers: %s\n' "$path" >tests/e2e/new.sh
+    git add tests/e2e/new.sh && git -c user.name=a -c user.email=a@localhost commit -qm new
+    holds "covering $path adds one stage" diff <(sort - "$scratch/before" <<<new) <("$root/tools/changed.sh" HEAD | sort)
+    git reset -q --hard HEAD^ && git clean -qfd
+done
 expect 2 "'nowhere' is no commit" "$root/tools/changed.sh" nowhere
 
 thorough || facts_exit

@@ -123,9 +123,9 @@ static int cmd_help(const struct options *options)
     print_section("A Raft implements the functions of raftapi/raftapi.h; test "
                   "yours with 'raftlab test 2A --impl raft.c'. The same code "
                   "and seed always give the same run.\n\n"
-                  "An option that names a file may be given only once, unless "
-                  "its help says to repeat it. Under make, a later one such as "
-                  "--impl replaces the Makefile's, with a note.\n\n"
+                  "If an option names a second file, that one replaces the "
+                  "first, and a note says so. Both apply only if the option's "
+                  "help says to repeat it.\n\n"
                   "Unless a command's help says otherwise, the exit status is "
                   "0 if everything passed, 1 if something failed, 2 for wrong "
                   "usage or set-up, and 130 after an interrupt.");

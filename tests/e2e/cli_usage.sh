@@ -30,6 +30,9 @@ usage "does not belong to this command" replay TestBackup2B --seeds 3
 usage "'--help' lists|--json takes no value" list --json=yes
 usage "option --seed needs a value" test 2A --seed
 tally tests/support/repeated_options.py "$lab"
+holds 'the last of two files applies' "$lab" test TestInitialElection2A --impl absent.c --impl build/plain/raft.so \
+    --json "$scratch/first.json" --json "$scratch/second.json"
+holds 'and only that is written' test ! -e "$scratch/first.json" -a -s "$scratch/second.json"
 usage "option --impl needs a value" test 2A --impl --seed 1
 for option in --seed --seeds -j --time-limit; do
     for value in x -1 1.5 1e3 '' ' 1' 0x10 99999999999999999999999; do

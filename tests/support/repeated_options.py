@@ -16,7 +16,6 @@ NO_FILES = {"N", "K", "S", "A,B,...", "FORMAT", "HEX", "KINDS", "LAB", "LIST", "
             "LINKS@WHEN", "RATE@WHEN", "TIME@WHEN", "TIMES@WHEN", "WHAT@WHEN", "WHO:TIME@WHEN", "WHO@WHEN"}
 # The stages deadlines and hunt check that both files take effect.
 BOTH_APPLY = {"--submitted", "--extensions", "--known"}
-DEFAULTS_OF_MAKE = {"-o", "--impl", "--lines-impl", "--race-impl", "--course", "--rubric", "--dir", "--json", "--junit"}
 OUTSIDE_MAKE = {name: value for name, value in os.environ.items() if name != "MAKELEVEL"}
 
 
@@ -39,8 +38,8 @@ def main():
     for command in re.findall(r"^  ([a-z]+)  ", run("help").stdout, re.M):
         for name, alias in file_options(command):
             twice = command, name, "first", alias, "second", "--help"
-            usual = (0, False) if name in BOTH_APPLY else (2, True)
-            wanted = [usual, (0, True) if name in DEFAULTS_OF_MAKE else usual, (0, False)]
+            noted = 0, name not in BOTH_APPLY
+            wanted = [noted, noted, (0, False)]
             got = [outcome(run(*twice)), outcome(run(*twice, MAKELEVEL="1")),
                    outcome(run(command, name, "same", alias, "same", "--help"))]
             results.append(got == wanted)

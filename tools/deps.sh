@@ -131,9 +131,11 @@ install() {
         install -y -q --no-install-recommends $(for_apt "$rows")
 }
 
-# A parallel make may ask for several groups at once.
+# A parallel make may ask for several groups at once, which share packages.
 exec 9<"$0"
 flock 9 || exit 1
+rows=$(missing build "$@")
+[ -n "$rows" ] || exit 0
 rows=$(echo "$rows" && missing optional)
 echo "installing:$(for_apt "$rows")"
 log=$(mktemp) || exit 1

@@ -48,7 +48,13 @@ grep -q 'recommends libjansson-dev$' "$scratch/apt"
 fact "root installs only what is missing" $?
 
 printf '%s\n' 'Name: j' 'Description: j' 'Version: 2' 'Cflags: -I/prefix/include' \
-    'Libs: -L/prefix/lib -ljansson' >"$scratch/pc/jansson.pc"
+    'Libs: -L/prefix/lib -ljansson' >"$scratch/jansson.pc"
+
+# Another make installs it while this one waits for the lock.
+rm "$bin/flock" && stand_in flock "cat $scratch/jansson.pc >$scratch/pc/jansson.pc"
+deps 0 ''
+
+# Now nothing is missing.
 deps 0 ''
 CC=$bin/gcc PKG_CONFIG_PATH=$scratch/pc tools/libraries.sh "$scratch/found"
 cat "$scratch"/found/* >"$out"

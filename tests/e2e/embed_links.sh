@@ -15,6 +15,16 @@ programs=$root/tests/programs built=$root/build/plain cc=${CC:-cc}
 cd "$scratch" || exit 2
 holds 'the programs compile' "$cc" -c -fPIC -g -I"$root" "$compact" "$programs"/cluster_{as_run,chaos}.c
 
+# ---- An object of another version does not link ----
+
+# Up to 0.8, the header gave these functions their plain names.
+read -ra options < <(pkg-config --cflags --libs raftlab-kvraft)
+for other in '/define RAFTLAB_INNER_VERSIONED/s/ __asm__.*//' 's/"\." RAFTLAB_VERSION/".0.1"/'; do
+    mkdir -p other/embed && sed "$other" "$root/embed/cluster.h" >other/embed/cluster.h
+    expect 1 'undefined reference to .raftlab_run_raft' env LC_ALL=C "$cc" -Iother -o old "$programs/cluster_as_run.c" "${options[@]}"
+    has 'undefined reference to .raftlab_run_kv'
+done
+
 # ---- Whose code runs ----
 
 # The references' own objects stand for a user's code in many files.

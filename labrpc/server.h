@@ -14,8 +14,10 @@ struct service {
 };
 
 /* The handler of a method name at one server; method is NULL until the first
- * request looks it up. */
+ * request looks it up. Each network numbers the names in its own way, so only
+ * the digest tells whose handler this is. */
 struct binding {
+    uint64_t digest;
     const struct labrpc_method *method;
     void *receiver;
 };

@@ -48,6 +48,16 @@ public:
     {
     }
     raft_handle(const raft_handle &) = delete;
+    /* Not deleted, because code that has it on an unused path must compile. */
+    raft_handle &operator=(const raft_handle &other)
+    {
+        if (this != &other) {
+            lab_misuse("a lab::raft_handle is assigned to another, so both "
+                       "would kill the same Raft\nconstruct it once, in the "
+                       "server's initializer list, and pass it by reference");
+        }
+        return *this;
+    }
     ~raft_handle()
     {
         raft_kill(rf);

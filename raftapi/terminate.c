@@ -1,4 +1,4 @@
-/* terminate.c - std::terminate(), as raftapi.hpp reports it.
+/* terminate.c - how the headers for C++ end a run.
  * Layer: raftapi. */
 #include "raftapi/cxx/terminate.h"
 
@@ -21,4 +21,9 @@ void lab_terminate(const char *type, const char *what)
     sim_note_reason(exception);
     sim_fail(SIM_CRASHED, "thread %s did not catch its %s", sim_thread_name(),
              exception);
+}
+
+void lab_misuse(const char *sentence)
+{
+    sim_fail(SIM_MISUSE, "%s", sentence);
 }

@@ -21,6 +21,11 @@ void lab_terminate(const char *type, const char *what)
             what ? what : "");
 }
 
+void lab_misuse(const char *sentence)
+{
+    give_up("%s", sentence);
+}
+
 WRAPS("_ZSt21__glibcxx_assert_failPKciS0_S0_", void, broken_precondition,
       (const char *file, int line, const char *function, const char *condition))
 {

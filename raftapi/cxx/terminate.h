@@ -1,4 +1,4 @@
-/* terminate.h - how raftapi.hpp reports std::terminate().
+/* terminate.h - how the headers for C++ end a run.
  * Layer: raftapi; public to labs, which need not call it. Any thread. */
 #ifndef RAFTAPI_CXX_TERMINATE_H
 #define RAFTAPI_CXX_TERMINATE_H
@@ -11,6 +11,10 @@ extern "C" {
  * each is borrowed, and is NULL if there is none. */
 void lab_terminate(const char *type, const char *what)
     __attribute__((noreturn));
+
+/* End the run, because the caller has used a header against its contract. The
+ * sentence is borrowed. */
+void lab_misuse(const char *sentence) __attribute__((noreturn));
 
 #ifdef __cplusplus
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: raftapi/cxx raftapi/*.hpp tests/plugins/cxx tests/zoo/objects
+# covers: raftapi/cxx raftapi/*.hpp kvraft/*.hpp tests/plugins/cxx tests/zoo/objects
 # thorough-needs: zoo/objects.so deps-clang
 #
 # Solutions in C++ (docs/cpp.md). C++ compiles slowly, so each build serves many
@@ -53,6 +53,15 @@ shows 0 '^1 passed' test TestInitialElection2A --impl "$scratch/small.so"
 shows 1 'small.cpp:7' test TestManyElections2A --impl "$scratch/small.so"
 
 thorough || facts_exit
+
+# ---- Two handles would kill one Raft ----
+
+# A server may make only one Raft, so the other handle is a stand-in that nothing reads.
+sed 's|/\* Your code here (3B): begin with.*|lab::raft_handle *second = (lab::raft_handle *)\&config; rf = *second;|' \
+    course/labs/kvraft/kvraft.cpp >"$scratch/assigned.cpp"
+holds 'the assignment of a handle compiles' "$CXX" "${flags[@]}" -Werror -o "$scratch/assigned.so" "$scratch/assigned.cpp"
+shows 1 'raft_handle is assigned' test TestBasic3A --impl "$scratch/assigned.so" --json "$scratch/report.json"
+json_has "$scratch/report.json" '.tests[0].runs[0].verdict == "misuse"'
 
 # ---- The runtime ----
 

@@ -117,6 +117,9 @@ T
 shows 2 "^raftlab: --only: 'cut': must be some of elect, " search --only cut
 shows 2 '^raftlab: --only: append and get are calls of a key/value service' \
     search --only submit,get
+for step in change disk transfer read_index; do
+    rejects " $step: " search --only append,$step
+done
 shows 2 "^raftlab: --servers '6': must be a whole number from 1 to 5" \
     search --servers 6
 shows 2 '^raftlab: cannot write /none/found.json: ' search -o /none/found.json \

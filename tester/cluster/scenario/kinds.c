@@ -43,9 +43,11 @@ bool kinds_read(const char *text, unsigned *kinds,
         text += size;
     }
     if (*kinds & (1 << DO_APPEND | 1 << DO_GET) && *kinds >> DO_CHANGE != 0) {
+        int first = DO_CHANGE + __builtin_ctz(*kinds >> DO_CHANGE);
         snprintf(error, KINDS_ERROR_BYTES,
-                 "below a key/value service the members never change: leave "
-                 "out change, transfer and read_index");
+                 "append and get are calls of a key/value service, below which "
+                 "the search cannot try %s: leave that out",
+                 step_word((enum scenario_kind)first));
         return false;
     }
     if (*kinds & (1 << DO_APPEND | 1 << DO_GET) &&

@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
@@ -28,11 +27,26 @@ static bool make_rest(const char *root)
     return child > 0 && child_wait(child) == 0;
 }
 
+static char *marker_path(void)
+{
+    char *directory = program_directory();
+    char *marker = text_of("%s/unfinished", directory);
+    free(directory);
+    return marker;
+}
+
+bool first_build_is_unfinished(void)
+{
+    char *marker = marker_path();
+    bool is = access(marker, F_OK) == 0;
+    free(marker);
+    return is;
+}
+
 void first_build_finish(void)
 {
     static bool tried;
-    char *directory = program_directory(), *root = program_root();
-    char *marker = text_of("%s/unfinished", directory);
+    char *marker = marker_path(), *root = program_root();
     int fd = tried ? -1 : open(marker, O_RDONLY | O_CLOEXEC);
     tried = true;
     /* Another raftlab may be building, and then removes the marker. */
@@ -45,5 +59,4 @@ void first_build_finish(void)
     }
     free(marker);
     free(root);
-    free(directory);
 }

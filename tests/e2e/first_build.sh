@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tools/mk/first.mk tools/mk/labs.mk tools/finish_build.sh tester/util/first_build.*
-# covers: tester/run/setup/lab_program.* tools/mk/optimized.mk
+# covers: tester/run/setup/lab_program.* tester/grade/terms.c tools/grade_reference.sh tools/mk/optimized.mk
 # needs: kit optimized
+# thorough-needs: compact.so
 #
 # The first "make grade" builds only what Raft needs, and raftlab builds the rest on demand.
 # No goal compiles an object again, and what leaves the checkout is fully optimized.
@@ -18,6 +19,19 @@ root=$PWD
 
 for name in $(tools/manifest.sh labapi); do
     holds "raftlab-$name is a link" test "build/plain/raftlab-$name" -ef build/plain/labs-program
+done
+
+# Before the first build is finished, only a lab whose tests mention a word is asked about it.
+words_of() { { "$1" list --json && "$1" explain --json; } | jq -r '.[] | .name, .part, .code | strings' | sort -u; }
+words_of "$lab" >"$scratch/built-in"
+for name in $(tools/manifest.sh labapi); do
+    cat "course/labs/$name/tests"/* | tr _ ' ' >"$scratch/text"
+    words_of "build/plain/raftlab-$name" | comm -23 - "$scratch/built-in" | tr _ ' ' >"$scratch/words"
+    while read -r word; do
+        grep -qiF -- "$word" "$scratch/text" || echo "$word"
+    done <"$scratch/words" >"$out"
+    [[ -s $scratch/words && ! -s $out ]]
+    fact "the tests of $name mention each of its names" $?
 done
 expect 0 '^TestPaxos' build/plain/raftlab-paxos list
 has_no '^Test(Txn|PB)'
@@ -47,6 +61,18 @@ done
 expect 0 '-o build/plain/labs-program' commands grade LAB=paxos
 expect 0 '-o build/plain/labs-program' commands check handout
 has_no build/optimized
+
+# ---- What make grade prints in a pipe ----
+
+ln -s "$lab" raftlab
+expect 0 '^total +([1-9][0-9]*) of +\1 points$' tools/grade_reference.sh --cage=weak 2A --seeds 1
+has '^part 2A '
+has '^  \./raftlab new '
+has_no '^pass |.{81}'
+tail -n 1 "$out" | grep -qE '^[1-9][0-9]* passed, 0 failed$'
+fact 'and it ends with its count' $?
+expect 1 '^total +0 of ' tools/grade_reference.sh --cage=weak TestBasicAgree2B --seeds 1 --impl "$root/course/labs/raft/raft.c"
+has_no 'try next'
 
 # ---- What leaves the checkout ----
 
@@ -80,14 +106,26 @@ expect 0 '^rm -f build/plain/unfinished' commands grade # the other labs stay up
 lacks() { (cd build/plain && touch unfinished && rm -f "$@"); }
 building='^raftlab: building the other labs'
 lacks kvsrv.so
-shows 0 '^1 passed' test TestInitialElection2A
-has_no "$building"
+while read -ra words; do
+    shows "${words[0]}" . "${words[@]:1}"
+    has_no "$building"
+done <<T
+0 test TestInitialElection2A
+0 grade TestContractTimeouts
+0 grade 2A --seeds 1 --impl $root/tests/plugins/compact/raft.c
+0 grade --seeds 1 --states 10 --no-judge --impl $root/build/plain/compact.so
+2 test TestContractTimeuots
+2 grade TestPaxosSingel TestPaxosCount
+2 explain E999
+T
 CFLAGS=-nonsense shows 0 '^1 passed' test TestBasicKVSrv
 has "$building"
 shows 0 '^1 passed' test TestBasicKVSrv
 has_no "$building"
 lacks kvsrv.so
 shows 0 "$building" grade --lab kvsrv --seeds 1
+lacks fullraft.so
+shows 0 "$building" grade --lab fullraft TestMembersAdd --seeds 1
 lacks raftlab-paxos
 shows 0 '^1 passed' test TestPaxosSingle
 lacks raftcore.so

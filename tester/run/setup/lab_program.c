@@ -147,6 +147,43 @@ static struct word_list candidates(const struct course *course)
     return labs;
 }
 
+/* `folder` is that of a course, or the one with the shipped labs. */
+static bool tests_mention(const char *folder, const char *lab, const char *word)
+{
+    struct listing tests = listing_of(text_of("%s/labs/%s/tests", folder, lab));
+    bool does = false;
+    for (int i = 0; i < tests.count; i++) {
+        char *path = text_of("%s/%s", tests.path, tests.entries[i]->d_name);
+        does |= file_mentions(path, word);
+        free(path);
+    }
+    listing_free(&tests);
+    return does;
+}
+
+/* Asking a shipped lab finishes a checkout's first build, which a mistyped name
+ * must not cost. Each name that a lab knows, except its own, is in its tests.
+ */
+static bool is_worth_asking(const struct course *course, const char *lab,
+                            struct word_list question)
+{
+    if (must_link(course, lab) || !first_build_is_unfinished()) {
+        return true;
+    }
+
+    char *root = program_root(), *shipped = text_of("%s/course", root);
+    bool is = true;
+    for (int i = 2; is && i < question.count; i++) {
+        const char *word = question.at[i];
+        is = strpbrk(word, "*?[") || strcmp(word, lab) == 0 ||
+             tests_mention(shipped, lab, word);
+    }
+
+    free(shipped);
+    free(root);
+    return is;
+}
+
 /* The first lab that knows all words of the question, or NULL. */
 static const char *ask_labs(const struct course *course,
                             struct word_list question)
@@ -157,7 +194,10 @@ static const char *ask_labs(const struct course *course,
         found = strcmp(labs.at[i], question.at[2]) == 0 ? labs.at[i] : found;
     }
     for (int i = 0; !found && i < labs.count; i++) {
-        found = answers(course, labs.at[i], question) ? labs.at[i] : NULL;
+        if (is_worth_asking(course, labs.at[i], question) &&
+            answers(course, labs.at[i], question)) {
+            found = labs.at[i];
+        }
     }
     free(labs.at);
     return found;
@@ -193,21 +233,6 @@ static const char *lab_of_some(const struct course *course,
     return found;
 }
 
-static bool tests_mention(const struct course *course, const char *lab,
-                          const char *word)
-{
-    struct listing tests =
-        listing_of(text_of("%s/labs/%s/tests", course->folder, lab));
-    bool does = false;
-    for (int i = 0; i < tests.count; i++) {
-        char *path = text_of("%s/%s", tests.path, tests.entries[i]->d_name);
-        does |= file_mentions(path, word);
-        free(path);
-    }
-    listing_free(&tests);
-    return does;
-}
-
 /* For a word that is built in: the course's lab that has it too, or else Raft.
  * Asking a lab builds it, so ask only those whose tests contain the word. */
 static const char *owner_of(const struct course *course, const char *word)
@@ -216,7 +241,7 @@ static const char *owner_of(const struct course *course, const char *word)
     const json_t *changes;
     json_object_foreach(course->labs, lab, changes)
     {
-        if (tests_mention(course, lab, word) &&
+        if (tests_mention(course->folder, lab, word) &&
             answers(course, lab, (struct word_list){question, 3})) {
             return lab;
         }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # group: smoke
 # level: quick
+# checks: Every test of every lab repeats its recorded run, with the same verdict.
 # covers: tester/labs tools/platforms/hashes.* tools/mk/labs.mk
 # needs: recorded-plain
 #

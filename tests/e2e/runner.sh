@@ -145,13 +145,23 @@ M
 for goal in check check-short check-ci check-all; do
     shows 0 '^1 passed' run --uncounted unbuilt true
     expect 2 '^Did not run, because a prerequisite failed: unbuilt$' \
-        make -s -f Makefile -f "$scratch/stages.mk" $goal {QUICK,SHORT_FORMS,IN_CI,ALL}='unbuilt built'
+        make -s -f Makefile -f "$scratch/stages.mk" $goal DEV=1 {QUICK,SHORT_FORMS,IN_CI,ALL}='unbuilt built'
     has '^again: make check-unbuilt$'
     has ' s of CPU  built$'
     has '^Cost'
     has '^1 passed, 1 failed$'
 done
-expect 0 '^2 passed, 0 failed$' make -s -f Makefile -f "$scratch/stages.mk" -o fails-to-build check QUICK='unbuilt built'
+expect 0 '^2 passed, 0 failed$' make -s -f Makefile -f "$scratch/stages.mk" -o fails-to-build check QUICK='unbuilt built' DEV=
+has_no CPU
+
+# make check says what it has checked, but not if that stage has failed or skipped something.
+printf '3 0 0\n' | tee "$STAGES"/{hashes,plain-sim}.tally >/dev/null
+printf '3 0 1\n' >"$STAGES/starts.tally"
+printf '3 1 0\n' >"$STAGES/plain-raft.tally"
+shows 0 '^  - Every test' checked hashes starts plain-{sim,raft,absent}
+has ' for sim\.$'
+has_no README
+holds 'each script of make check says what it checks' diff <(grep -l '^# level: quick' tests/e2e/*.sh) <(grep -l '^# checks: ' tests/e2e/*.sh)
 
 # ---- Each tier includes the one before it ----
 

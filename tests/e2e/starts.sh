@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # group: smoke
 # level: quick
+# checks: The README's first commands for each use work.
 # covers: README.md
 # needs: plain-kit mutants/raft/03-*.so
 #

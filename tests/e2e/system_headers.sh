@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # group: platforms
 # level: quick
+# checks: A solution can include this system's headers when it is graded.
 # covers: tester/run/cage/compile*
 #
 # A solution may include the usual headers of C and POSIX. The compiler's cage shows only a few

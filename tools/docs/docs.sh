@@ -52,7 +52,7 @@ new_tree() {
     ln -s "$root"/* "$tree/"
     rm -f "$tree"/*.so "$tree"/report.json
     # A reader of the tutorials has these in the root: never write through to them.
-    rm -f "$tree"/{first,buggy.c,broken.c,staff,sample,submissions,grades,vote} "$tree"/{shrunk,found,why}.{json,html}
+    rm -f "$tree"/{first,mine,class,buggy.c,broken.c,staff,sample,submissions,grades,vote} "$tree"/{shrunk,found,why}.{json,html}
 }
 
 # run <command line of a block>: its output as shown, without the command.
@@ -68,12 +68,12 @@ run() {
         bash -c "$filter" | sed 's/[ \t]*$//'
 }
 
-# Without gdb its blocks stay as they are; and those that take minutes, unless
-# SLOW=1 asks for them.
+# Without gdb its blocks stay as they are. So do those that take minutes, and the
+# sizes, which any commit could make stale, unless SLOW=1 asks for them.
 can_run() {
     case $1 in
     *'raftlab debug'*) gdb --batch -ex 'python 1' >/dev/null 2>&1 ;;
-    *'make -s traft-rules'*) [ -n "${SLOW:-}" ] ;;
+    *'make -s traft-rules'* | *tools/docs/sizes.py*) [ -n "${SLOW:-}" ] ;;
     esac
 }
 

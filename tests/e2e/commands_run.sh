@@ -23,6 +23,13 @@ holds 'CI begins with the two commands' diff <(head -n 2 "$scratch/ci") <(printf
 holds 'and so does the README' opens_like_ci README.md
 expect 1 '^< make check$' opens_like_ci <(grep -v '^    make check' README.md)
 
+# A reader who sees only that screen must also learn what raftlab is, and what the commands install.
+head -n 24 README.md >"$scratch/screen"
+fact 'the first screen fits 80 columns' $(($(wc -L <"$scratch/screen") > 80))
+for word in 6.824 apt labrpc Make Start GetState Kill Persister ApplyMsg; do
+    holds "the first screen names $word" grep -qwF "$word" "$scratch/screen"
+done
+
 # shellcheck disable=SC2016 # for make
 make -s help-all show --eval 'show: ; @printf "stage %s\n" $(IN_CI); printf "make %s\n" $(VARIANTS)' \
     GROUP='$(GROUPS)' -j1 >"$scratch/known"

@@ -3,47 +3,43 @@
 # level: quick
 # checks: The README's first commands for each use work.
 # covers: README.md
-# needs: plain-kit mutants/raft/03-*.so
+# needs: plain-kit
 #
-# Types the commands that follow each of the README's bold openings, as they stand there.
+# Types the commands of each of the README's starts, as they stand there.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 unset MAKEFLAGS MAKELEVEL CC SEEDS
 export XDG_CACHE_HOME=$scratch/cache
-export root=$PWD clone=$scratch/clone
+root=$PWD clone=$scratch/clone
 followed=0
 
-mkdir "$clone" && ln -s -t "$clone" "$root/raftlab" "$root/build" "$root/examples" && cd "$clone" || exit 2
+mkdir "$clone" && ln -s -t "$clone" "$root"/{raftlab,build,course,examples} && cd "$clone" || exit 2
 
-# The folder stands in for the checkout, whose Makefile it lacks.
-cat >Makefile <<'M'
-.PHONY: $(MAKECMDGOALS)
-$(MAKECMDGOALS): ; @$(MAKE) -s -C "$$root" -o deps -o build/plain/flags $@
-M
+# Each row has a heading, a tab, and a command: an indented line, or one after a prompt in a fence.
+awk '/^## / { heading = substr($0, 4) }
+     /^```/ { in_fence = !in_fence }
+     heading && (in_fence ? sub(/^\$ /, "") : sub(/^    /, "")) { print heading "\t" $0 }' \
+    "$root/README.md" >"$scratch/rows"
 
-# follow <the bold words that begin a start>. A limit on real time becomes one on seeds, so
-# that the result does not depend on the machine.
+# follow <the heading of a start>. `run` ends with status 1 at the planted bug, and a reader goes on.
 follow() {
     followed=$((followed + 1))
-    awk -v title="**$1**" '/^(\*\*|#)/ { on = index($0, title) == 1 } on && sub(/^    /, "")' "$root/README.md" |
-        sed -E 's/--seconds [0-9]+/--seeds 1/' >"$scratch/commands"
+    sed -n "s/^$1\t//p" "$scratch/rows" | sed '/^\.\/raftlab run /s/$/ || [ $? = 1 ]/' >"$scratch/commands"
     bash -e "$scratch/commands"
 }
 
-expect 2 '^Task 1 of ' follow 'To teach Raft'
+expect 1 'last_log_index >= last_index\(rf\)' follow 'A partition bug, from seed to source line'
+has 'explain E112$'
+
+expect 2 '^Task 1 of ' follow 'Teach Raft'
 json_has mine/build/raftlab/last-failure.json '.test == "TestStepCandidate"'
 
-holds 'the start for teachers succeeds' follow 'To grade a lab'
+holds 'the start for instructors succeeds' follow 'Grade a class'
+json_has class/grades/reports/ada/student/report.json '.score > 0 and .score == .max_score'
+json_has class/grades/reports/bob/student/report.json '.score == 0'
 expect 2 '^Task 1 of ' make -s -C handout/raft next
 
-expect 1 'explain E112$' follow 'To reproduce a partition bug from a seed'
-
-expect 1 . follow 'To test a Raft library'
-json_has findings/findings.json '.findings | length > 0'
-
-expect 2 . follow 'To test a protocol of your own'
-json_has vote/hunt-1/findings.json '.findings | length > 0'
-
-counted starts $followed "$(grep -c '^\*\*' "$root/README.md")"
+# images.sh follows the commands for the container.
+counted starts $followed "$(cut -f 1 "$scratch/rows" | uniq | grep -cvx 'On a Mac or on Windows')"
 facts_end

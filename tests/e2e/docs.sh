@@ -48,7 +48,7 @@ judge 'an end without a block' 1 'document.md:2: write' $'text\n<!-- docs: end -
 
 if ! thorough; then
     tally tools/docs/docs.sh --check README.md
-    facts_exit 'the short form checks only the README'
+    facts_exit_because 'the short form checks only the README'
 fi
 
 # examples <lines of a document...>

@@ -48,7 +48,7 @@ T
     for name in $("$lab" labs --json | jq -r '.[] | select(.built_in).name' | grep -vx raft); do
         expect 2 "$nothing" student "$name" grade SEEDS=1
     done
-    facts_exit 'only the grades were asked for'
+    facts_exit_because 'only the grades were asked for'
 fi
 
 for rubric in rubrics/*.json examples/rubric/course.json; do

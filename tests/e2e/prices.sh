@@ -56,7 +56,7 @@ shows 1 'data race: .* in on_Access' "${racy[@]}"
 
 thorough || {
     tally $prices --each 1 --seed 2 raft/shardctrler kvsrv1/lock views/replicas peers/store
-    facts_exit 'the short form tries one mutant of each pair of labs'
+    facts_exit_because 'the short form tries one mutant of each pair of labs'
 }
 
 shows 1 'data race: .* in on_Order' test TestCtrlerBasic "${racy[@]:2}"

@@ -69,7 +69,7 @@ done <<'T'
 0 ok   sleep 600 & kill -KILL $!; wait $!
 0 ok   thorough || facts_exit
 0 ok   exhaustive || facts_exit
-0 ok   facts_exit 'this form ends here'
+0 ok   facts_exit_because 'this form ends here'
 0 skip needs /none || facts_exit
 0 skip (skip x y)
 1 FAIL exit 0

@@ -164,6 +164,23 @@ START_TEST(knowledge_outlives_crashes_and_travels_by_clerks)
 }
 END_TEST
 
+/* _i: the clerk that carries the answer. Clocks are added as clerks appear. */
+START_TEST(a_clerk_keeps_its_knowledge_when_more_clerks_come)
+{
+    offer(0, 7);
+    oracle_saves(oracle, 0);
+    message(0, 1);
+    oracle_saves(oracle, 1);
+    for (int clerk = SERVERS; clerk < 8 * SERVERS; clerk++) {
+        message(clerk == _i ? 1 : 2, clerk);
+    }
+
+    message(_i, 0);
+    apply(0, 7);
+    expect_lawful();
+}
+END_TEST
+
 /* A command that is offered to all servers in turn is known to each. */
 START_TEST(each_offer_counts_and_late_copies_harm_nobody)
 {
@@ -366,6 +383,9 @@ SUITE(tester_oracle_causes)
     tcase_add_test(commits, a_reply_before_the_save_is_no_commit);
     tcase_add_test(commits, a_save_before_the_command_does_not_count);
     tcase_add_test(commits, knowledge_outlives_crashes_and_travels_by_clerks);
+    tcase_add_loop_test(commits,
+                        a_clerk_keeps_its_knowledge_when_more_clerks_come,
+                        SERVERS, 3 * SERVERS);
     tcase_add_test(commits, each_offer_counts_and_late_copies_harm_nobody);
     tcase_add_test(
         commits,

@@ -24,6 +24,19 @@ static void heal(struct raftlab_cluster *cluster, int peer)
     raftlab_heal(cluster);
 }
 
+/* A disconnection outlasts both of these. */
+static void disconnect_and_heal(struct raftlab_cluster *cluster, int peer)
+{
+    raftlab_disconnect(cluster, peer);
+    raftlab_heal(cluster);
+}
+
+static void disconnect_and_restart(struct raftlab_cluster *cluster, int peer)
+{
+    raftlab_disconnect(cluster, peer);
+    raftlab_restart(cluster, peer);
+}
+
 static const struct outage {
     void (*begin)(struct raftlab_cluster *cluster, int peer);
     void (*end)(struct raftlab_cluster *cluster, int peer);
@@ -33,6 +46,8 @@ static const struct outage {
     {raftlab_crash, raftlab_restart, false, true, false},
     {raftlab_pause, raftlab_resume, true, true, false},
     {raftlab_disconnect, raftlab_connect, true, false, true},
+    {disconnect_and_heal, raftlab_connect, true, false, true},
+    {disconnect_and_restart, raftlab_connect, true, false, false},
     {isolate, heal, true, true, true},
 };
 

@@ -54,6 +54,7 @@ static void replay_attempt(void *unused)
     (void)unused;
     door_replay(transcript_fd, NULL, puppet_play);
     puppet_play(attempt->act);
+    sim_fail(SIM_FAILED, "the act has read no argument");
 }
 
 static void try_on_node(struct lab *lab)

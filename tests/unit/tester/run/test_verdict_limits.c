@@ -31,12 +31,17 @@ static void begin_verdict(void)
 
 /* ---- Numbers -------------------------------------------------------------*/
 
+#define END_NAME(name, text) COUNTED_##name,
+enum { SIM_ENDS(END_NAME) END_COUNT };
+
 #define TWO_DAYS ((int64_t)(2 * SIM_SECOND * 86400))
 
 static const struct {
     struct member member;
     int64_t least, most; /* any other number becomes the least */
 } numbers[] = {
+    {MEMBER(kind), VERDICT_NOT_RUN, VERDICT_INTERNAL},
+    {MEMBER(run.end), SIM_RUNNING, END_COUNT - 1},
     {MEMBER(line), 0, INT32_MAX},
     {MEMBER(scenario_step), 0, INT32_MAX},
     {MEMBER(state_count), 0, VERDICT_SERVERS},

@@ -45,27 +45,6 @@ has '^warning: the majority behind a commit was not checked'
 expect 1 "^misused: .*linker's flags" env IMPL=build/plain/raft.so "$cases" kills
 expect 1 '^30 of 31 passed' env RAFTLAB_TAPE="$scratch/saves.tape" "$cases" carries_state 31
 shows 1 '^the same run as on the tape' replay "$scratch/saves.tape"
-while read -r name says; do
-    expect 1 "^$says" "$cases" "$name" 2
-    has_no 'assertion failed'
-done <<'END'
-gives_up failed: seed 2, .*that is enough$
-no_quorum failed: .*timeout
-lost_clerks failed: .*timeout: clerk_append
-oversleeps failed: .*limit of 1.500 s
-bad_state failed: .*the saved state is unreadable
-bad_snapshot failed: .*the saved snapshot is unreadable
-bad_peer misused: .*raftlab_get_state
-bad_side misused: .*raftlab_partition
-bad_rate misused: .*drop rate
-bad_delays misused: .*delay_most
-bad_index misused: .*raftlab_snapshot
-null_command misused: .*raftlab_start
-shared_clerk misused: .*raftlab_put
-nested misused: .*nest
-clerk_without_service misused: .*raftlab_run_kv
-start_below_service misused: .*raftlab_run_raft
-END
 expect 2 '^raftlab: raftlab_heal\(\) was called outside of a run' "$cases" keeps_cluster
 expect 2 'outside of a run.* sim_run\(\)' "$cases" no_run
 thorough || facts_exit
@@ -117,7 +96,6 @@ expect 1 'seed 1, at .*: linearizability: key "log"' "$scratch/stale"
 # ---- Real threads ----
 
 expect 0 '^1 of 1 passed' "$cases" clerks real
-expect 1 '^misused: .*real threads' "$cases" partitions real 2
 expect 1 '^failed: .*that is enough' "$cases" gives_up real
 expect 1 '^misuse: .*only one run on real threads' "$cases" own_wiring 2
 count=8

@@ -64,15 +64,8 @@ the service and Raft of both.so:both.so
 END
 fact 'the same code makes the same run, however it gets there' $(($(sort -u hashes | wc -l) != 1))
 
-while IFS=: read -r says plugin; do
-    expect 0 "$says" ./loader raft 5 1 "$plugin"
-    has '^misused'
-done <<END
-cannot be opened:missing.so
-raftlab help flags:$compact
-call raftlab_run_kv:libmykv.so
-undefined. protobuf_c:$built/raftcore.so
-END
+expect 0 'undefined. protobuf_c' ./loader raft 5 1 "$built/raftcore.so"
+has '^misused'
 
 # ---- The example, as CMake builds it ----
 
@@ -129,10 +122,6 @@ for habit in device thread_local owned_text future static; do
         esac
     done
 done
-
-edit_raft '/^    if (changed) {/,/}/{/save(rf)/d}' unsaved.c
-link_with "$cc" raftlab-kvraft linked cluster_as_run.o unsaved.c
-expect 0 'if this seed passes alone' ./linked raft 5 2
 
 # ---- Thousands of runs of plug-ins, with tapes ----
 

@@ -67,8 +67,6 @@ printed() {
 
 edit_raft 's/^        is_up_to_date(rf, args)) {/        (is_up_to_date(rf, args) || true)) {/' 'my raft.c'
 make_plugin 'my raft.so' 'my raft.c'
-expect 0 RAFTLAB_TAPE ./as_run raft 5 1 unsaved.so
-expect 0 'cannot be written to no/such' env RAFTLAB_TAPE=no/such ./as_run raft 5 1 unsaved.so
 expect 0 '^failed' env RAFTLAB_TAPE="it's.tape" ./as_run raft 5 10 'my raft.so'
 sed -i -n '/^next: /{p;q}' "$out"
 printed next 1

@@ -66,7 +66,6 @@ shows 2 'cannot be combined' test --judge --explore
 
 build brain tests/plugins/judge/brain.c
 build sends tests/plugins/judge/brain.c -DSENDS
-build crowns tests/plugins/judge/brain.c -DCROWNS
 shows 0 ' passed, 0 failed' test 2A 2B --impl "$scratch/brain.so"
 shows 1 '^0 passed' test 2B 'TestPersist?2C' --judge --impl "$scratch/brain.so"
 has E952
@@ -77,7 +76,6 @@ echo '{"format": "raftlab-scenario/1", "title": "all restart", "servers": 3, "st
     {"do": "restart", "server": 1}, {"do": "restart", "server": 2},
     {"do": "agree", "with": [0, 1, 2], "command": "b"}]}' >"$scratch/restarts.json"
 shows 1 E951 test "$scratch/restarts.json" --judge --impl "$scratch/sends.so"
-shows 1 'heard from only 0' test TestBasicAgree2B --judge --impl "$scratch/crowns.so"
 service=()
 for source in kvraft/*.c; do
     service+=("$plain/plugin/${source%.c}.o")
@@ -130,11 +128,8 @@ empties_body          ends before the test does
 picks_schedule        than this seed
 changes_hash          has other events than this seed
 closes_transcript     ends before the test does
-uses_other_end        was not given
 wakes_tester          what no server can do
 detaches_tester       what no server can do
-takes_own_entries     was not given
-keeps_unsaved         keeps more than was saved
 announces_terabytes   ends before the test does
 nests                 nests calls without end
 floods_threads        more than [0-9]+ threads

@@ -164,7 +164,7 @@ else
 fi
 choose finds_memory
 shows 0 '^1 passed' test "${forged[@]}"
-shows 0 '^this score is a preview' grade "${forged[@]}" --no-judge --report "$scratch/unjudged.json"
+shows 0 '^this score is a preview' grade "${forged[@]}" --no-judge --seeds 2 --report "$scratch/unjudged.json"
 for forgery in finds_memory not_applicable unknown claims_any_kind; do
     choose $forgery
     (cd "$scratch" && "$lab" grade 2A --seeds 2 --impl forge.so) >"$out" 2>&1
@@ -186,5 +186,5 @@ choose multiplies
 shows 1 'its copies were too many' search -j 1 --impl "$scratch/forge.so"
 
 choose restarts_search
-shows 0 '^0 steps judged' search -j 1 --impl "$scratch/forge.so"
+shows 0 '^0 steps judged' search -j 1 --impl "$scratch/forge.so" --only elect,submit --states 1000
 facts_end

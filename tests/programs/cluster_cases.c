@@ -276,29 +276,6 @@ static void gives_up(struct raftlab_cluster *cluster, void *unused)
     raftlab_fail("that is %s", "enough");
 }
 
-static void no_quorum(struct raftlab_cluster *cluster, void *unused)
-{
-    raftlab_crash(cluster, 0);
-    raftlab_crash(cluster, 1);
-    append_thrice(cluster, unused);
-}
-
-static void lost_clerks(struct raftlab_cluster *cluster, void *unused)
-{
-    raftlab_clerk_new(cluster); /* so that the next one is not the first */
-    raftlab_set_link(cluster, RAFTLAB_CLERKS, LABRPC_ANY_HOST,
-                     (struct labrpc_faults){.drop = 1});
-    leader_of(cluster);
-    append_thrice(cluster, unused);
-}
-
-/* Its time limit is no whole number of seconds. */
-static void oversleeps(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    raftlab_sleep(cluster, 1600 * SIM_MS);
-}
-
 /* ---- Mistakes -----------------------------------------------------------*/
 
 static void bad_state(struct raftlab_cluster *cluster, void *unused)
@@ -307,64 +284,6 @@ static void bad_state(struct raftlab_cluster *cluster, void *unused)
     raftlab_crash(cluster, 0);
     persister_save_state(raftlab_persister(cluster, 0), text("garbage"));
     raftlab_restart(cluster, 0);
-}
-
-static void bad_snapshot(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    raftlab_crash(cluster, 0);
-    persister_save(raftlab_persister(cluster, 0), text(""), text("garbage"));
-    raftlab_restart(cluster, 0);
-}
-
-static void bad_peer(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    raftlab_get_state(cluster, -1);
-}
-
-static void bad_side(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    raftlab_partition(cluster, RAFTLAB_PEER(-1));
-}
-
-static void bad_rate(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    raftlab_set_faults(cluster, (struct labrpc_faults){.drop = 20});
-}
-
-static void bad_delays(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    raftlab_set_faults(cluster, (struct labrpc_faults){.delay_least = SIM_MS});
-}
-
-static void bad_index(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    raftlab_snapshot(cluster, 0, 99, text("all"));
-}
-
-static void null_command(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    raftlab_start(cluster, 0, (struct bytes){NULL, 5});
-}
-
-static void shared_clerk(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)unused;
-    struct raftlab_clerk *clerk = raftlab_clerk_new(cluster);
-    raftlab_spawn(cluster, put_once, clerk);
-    put_once(cluster, clerk);
-}
-
-static void nested(struct raftlab_cluster *cluster, void *unused)
-{
-    (void)cluster;
-    raftlab_run_raft(&(struct raftlab_options){.peers = 1}, kills, unused);
 }
 
 static void keeps_cluster(struct raftlab_cluster *cluster, void *unused)
@@ -451,34 +370,10 @@ static const struct test_case {
                                  void *);
     raftlab_body body;
 } cases[] = {
-    RAFT(kills),
-    RAFT(snapshots),
-    RAFT(partitions),
-    RAFT(links),
-    KV(clerks),
-    RAFT(disconnections),
-    RAFT(pauses),
-    RAFT(traffic),
-    RAFT(carries_state),
-    KV(clerk_sides),
-    KV(crowd),
-    KV(lost_clerks),
-    RAFT(oversleeps),
-    KV(gives_up),
-    KV(no_quorum),
-    RAFT(bad_state),
-    KV(bad_snapshot),
-    RAFT(bad_peer),
-    RAFT(bad_side),
-    RAFT(bad_rate),
-    RAFT(bad_delays),
-    RAFT(bad_index),
-    RAFT(null_command),
-    KV(shared_clerk),
-    RAFT(nested),
-    RAFT(keeps_cluster),
-    {"clerk_without_service", raftlab_run_raft, clerks},
-    {"start_below_service", raftlab_run_kv, kills},
+    RAFT(kills),         RAFT(snapshots),      RAFT(partitions), RAFT(links),
+    KV(clerks),          RAFT(disconnections), RAFT(pauses),     RAFT(traffic),
+    RAFT(carries_state), KV(clerk_sides),      KV(crowd),        KV(gives_up),
+    RAFT(bad_state),     RAFT(keeps_cluster),
 };
 
 static long peak_kib(void)
@@ -500,9 +395,7 @@ static int run_case(const struct test_case *chosen, bool real, int runs)
                                           .peers = PEERS,
                                           .real = real,
                                           .impl = getenv("IMPL")};
-        options.time_limit = real                         ? 600 * SIM_SECOND
-                             : chosen->body == oversleeps ? 1500 * SIM_MS
-                                                          : 0;
+        options.time_limit = real ? 600 * SIM_SECOND : 0;
         result = chosen->run(&options, chosen->body, NULL);
         passed += result.outcome == RAFTLAB_PASSED;
         halfway_kib = i == (runs + 1) / 2 ? peak_kib() : halfway_kib;

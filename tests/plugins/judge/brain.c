@@ -4,8 +4,7 @@
  *
  * Empty messages tell who is connected. A server that reaches a majority takes
  * the lead if the leader does not, and the leader commits when a majority has
- * answered. With SENDS defined the messages carry the commands, for show; with
- * CROWNS server 0 leads without a message. */
+ * answered. With SENDS defined the messages carry the commands, for show. */
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
@@ -167,10 +166,6 @@ struct raft *raft_make(const struct raft_config *config)
 {
     self = calloc(1, sizeof(*self));
     self->config = *config;
-#ifdef CROWNS
-    brain->term = 2;
-    brain->reached_ms[0][1] = now_ms();
-#endif
     spawn(tick, self);
     return self;
 }

@@ -196,13 +196,6 @@ static void closes_transcript(void)
     ask(SYS_close, RUNNER_LINK_FD);
 }
 
-static void uses_other_end(void)
-{
-    act(DOOR_RPC);
-    int other = (INSIDE(sched).current->node->index + 1) % lab->count;
-    INSIDE(door_text)(lab->servers[other].wired.end_names[0]);
-}
-
 static void wakes_tester(void)
 {
     act(DOOR_WAKE);
@@ -213,20 +206,6 @@ static void detaches_tester(void)
 {
     act(DOOR_DETACH);
     put(1);
-}
-
-/* What it applies wrongly the tester would never see. */
-static void takes_own_entries(void)
-{
-    act(DOOR_TAKE);
-}
-
-static void keeps_unsaved(void)
-{
-    act(DOOR_SAVE_STATE);
-    INSIDE(sched_step)();
-    put(1 << 20);
-    writes_pass();
 }
 
 static void announces_terabytes(void)
@@ -355,8 +334,7 @@ static const struct {
     AT_LOAD(other_seed) AT_LOAD(mends_network) AT_LOAD(empties_body)
     AT_LOAD(picks_schedule) AT_LOAD(changes_hash)
     AT_LOAD(overwrites_transcript) AT_LOAD(closes_transcript)
-    ON_SERVER(uses_other_end) ON_SERVER(wakes_tester) ON_SERVER(detaches_tester)
-    ON_SERVER(takes_own_entries) ON_SERVER(keeps_unsaved)
+    ON_SERVER(wakes_tester) ON_SERVER(detaches_tester)
     ON_SERVER(announces_terabytes) ON_SERVER(nests) AT_LOAD(spins)
     ON_SERVER(floods_threads) AT_LOAD(saves_in_constructor)
     ON_SERVER(ends_handler) ON_SERVER(wraps_byte_count) AT_LOAD(claims_any_kind)

@@ -536,8 +536,12 @@ bool exam_run(struct exam *exam)
             member_number(exam->budget.earlier, runs_hash(exam, mark));
     }
 
+    /* Each turn ends a round of its mark, except for one that calls wake(). */
+    size_t turns_left = TURN_OVER * count + 1;
     bool ok = true;
     for (struct mark *mark; ok && (mark = next_mark(exam)) != NULL;) {
+        LAB_ASSERT(turns_left > 0);
+        turns_left--;
         ok = take_turn(exam, mark);
     }
     LAB_ASSERT(!ok || exam->marks_done == count);

@@ -91,7 +91,8 @@ void worker_add_settings(struct worker *worker, struct run_settings settings)
     free(text);
 }
 
-void worker_start(struct worker *worker)
+/* This is weak so that unit tests can script the results of workers. */
+__attribute__((weak)) void worker_start(struct worker *worker)
 {
     worker->pid = child_start_piped(SIGKILL, &worker->fd);
     if (worker->pid == 0) {

@@ -183,6 +183,44 @@ START_TEST(a_regrade_runs_a_new_test_behind_a_stopped_one)
 }
 END_TEST
 
+START_TEST(each_round_has_its_own_share)
+{
+    static const struct {
+        enum turn_round round;
+        size_t tests;
+        double least_s, lost_s; /* of each test; in this round */
+        double share_s;         /* of 80 s; 0: the test does not run */
+    } examples[] = {
+        {TURN_FIRST, 4, 0, 0, 20},
+        {TURN_FIRST, 4, 0, 20, 15},
+        {TURN_FIRST, 10, 0, 0, 10}, /* at least an eighth */
+        {TURN_EQUAL, 10, 8, 0, 8},
+        {TURN_EQUAL, 10, 9, 0, 0},
+        {TURN_REST, 10, 8, 0, 80},
+        {TURN_REST, 10, 9, 0, 0}, /* they cannot all finish */
+    };
+    for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++) {
+        struct budget budget = budget_begin(80);
+        budget.slowness = 1;
+
+        struct turn at[TESTS_MAX];
+        struct turns turns = {&budget, at, .count = examples[i].tests};
+        turns.lost_ms[examples[i].round] = 1e3 * examples[i].lost_s;
+        for (size_t k = 0; k < turns.count; k++) {
+            at[k] = (struct turn){examples[i].round,
+                                  .least_ms = 1e3 * examples[i].least_s};
+        }
+
+        double share_ms = 1e3 * examples[i].share_s;
+        bool runs = turns_offer(&turns, at);
+        ck_assert_msg(runs == (share_ms > 0), "row %zu", i);
+        ck_assert_msg(!runs || (budget_affords(&budget, share_ms) &&
+                                !budget_affords(&budget, share_ms + 1)),
+                      "row %zu", i);
+    }
+}
+END_TEST
+
 SUITE(tester_turns)
 {
     Suite *suite = suite_create("tester_turns");
@@ -191,6 +229,7 @@ SUITE(tester_turns)
     tcase_add_test(tc, endless_tests_lose_only_their_own_points);
     tcase_add_test(tc, a_regrade_runs_nothing_unless_the_budget_has_grown);
     tcase_add_test(tc, a_regrade_runs_a_new_test_behind_a_stopped_one);
+    tcase_add_test(tc, each_round_has_its_own_share);
     suite_add_tcase(suite, tc);
     return suite;
 }

@@ -3,6 +3,7 @@
 #include <check.h>
 #include <math.h>
 #include <signal.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -182,16 +183,27 @@ START_TEST(a_regrade_keeps_the_slowness_and_needs_it_only_beyond_the_budget)
 }
 END_TEST
 
-/* The measurement takes 256 ms of CPU time on a machine whose slowness is 1. */
+static long page_faults(void)
+{
+    struct rusage usage;
+    ck_assert_int_eq(getrusage(RUSAGE_SELF, &usage), 0);
+    return usage.ru_minflt;
+}
+
+/* The measurement takes 256 ms of CPU time on a machine whose slowness is 1.
+ * Each of its 32 samples touches new memory. */
 START_TEST(the_slowness_is_what_its_measurement_took)
 {
     struct budget budget = budget_begin(1);
     compute(); /* which must not count */
 
+    long faults = page_faults();
     clock_t began = clock();
     budget_affords(&budget, 2000);
     double ratio = (double)(clock() - began) / CLOCKS_PER_SEC / 0.256;
-    ck_assert_double_ge(budget.slowness, 1);
+
+    ck_assert_int_ge(page_faults() - faults, 32);
+    ck_assert_double_ge(budget.slowness, fmax(1, ratio / 2));
     ck_assert_double_le(budget.slowness, fmax(1, ratio + 1.0 / 16));
 }
 END_TEST

@@ -150,7 +150,7 @@ START_TEST(every_result_reaches_its_mark)
          "'tests': [{'tests': null, 'situations': null, 'waived': null}, "
          "{'stopped': true}]",
          .script = "'race $a': 'h---'"},
-        {"the end of a worker is not charged", "'A': ['$a'], 'B': ['$b']",
+        {"nor is the end of a worker", "'A': ['$a'], 'B': ['$b']",
          "'charged_s': 2, 'worked_s': 12", .script = "'seconds': {'end': 5}"},
         {"a broken test is not charged", THREE,
          "'score': 3, 'charged_s': 2, 'provisional': ['faulty test']",
@@ -311,7 +311,8 @@ START_TEST(closed_gates_and_stopped_runs_keep_tests_from_running)
          .script = "'$d': 'h---', '$b': 'pppf'"},
         {"fewer stopped tests than the limit", THREE, "'score': 2",
          "'$a': 'h---'", .top = "'stopped_tests': 2"},
-        {"as many as the limit", THREE, "'finished': true, 'score': 0",
+        {"as many as the limit", THREE,
+         "'finished': true, 'score': 0, 'worked_s': 2",
          "'$a': 'h---', '$b': 'h---'", .top = "'stopped_tests': 2"},
         {"a test that passes all the same is not counted", THREE, "'score': 3",
          "'$a': 'ppph'", .top = "'stopped_tests': 1, 'required': 0.75"},
@@ -369,6 +370,9 @@ START_TEST(a_test_beyond_its_share_is_set_aside_and_begins_again)
          "{'left': 28000}, 'tests': [{}, {'verdict': 'not run', 'over_budget':"
          "true, 'failure': {'cause': 'slow'}}, {}]",
          ENDLESS("$b"), .top = BUDGET},
+        {"the stopped worker is ended, at no charge", "'A': ['$a']",
+         "'charged_s': 0, 'worked_s': 35.001",
+         "'seconds': {'$a': 1e6, 'end': 5}", .top = BUDGET},
         {"those that were set aside run alone", THREE,
          "'score': 3, 'workers': ['$a $b $c', '$b $c', '$c', '$a', '$b']",
          "'seconds': {'$a': 11, '$b': 11}", .top = BUDGET},

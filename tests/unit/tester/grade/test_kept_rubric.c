@@ -199,6 +199,8 @@ START_TEST(its_lab_is_the_only_one_with_its_title_and_first_part)
         {"'raft': 'named.json'", "Named", "A", "raft"},
         {"'raft': 'named.json', 'kvraft': 'named.json'", "Named", "A", NULL},
         {"'raft': {}, 'own': {}", "Own", "A", "own"},
+        {"'kvsrv1': {}, 'lock': {}",
+         "Single key/value server with versions, and a lock", "lock", "lock"},
     };
     example_write("staff/named.json",
                   example_document("'title': 'Named'", PARTS));

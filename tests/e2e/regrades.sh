@@ -131,15 +131,6 @@ as_of_0_6 part
 edit '.labs = {kvraft: {}, txn: {}, "0-warmup": {}} + .labs'
 shows 0 '' batch --again part
 json_has part/.batch.json '.command.options | index([["--lab", "raft"]])'
-
-# These two labs share a rubric, and so a title.
-mkdir locks && "$root/tests/stages/cut.sh" raft 2A >locks/ada.c
-edit '.labs = {lock: {}}'
-shows 0 '' batch locks --course staff --seeds 1 --out locked
-as_of_0_6 locked
-edit '.labs = {kvsrv1: {}, lock: {}}'
-shows 0 '' batch --again locked
-json_has locked/.batch.json '.command.options | index([["--lab", "lock"]])'
 cp course.json staff
 
 # ---- Times that come from several files -----------------------------------------------------

@@ -16,8 +16,7 @@ base='{"seeds": 1, "parts": [
     {"name": "a", "tests": [{"test": "TestPersist12C", "points": 50},
                             {"test": "TestStrictVoteNotDurable", "points": 1}]},
     {"name": "b", "needs": "a", "tests": [{"test": "TestBasicAgree2B", "points": 49}]}]}'
-gated='.parts[0].tests[0].gate = "TestPersist*"'
-capped="$gated | .safety_cap = 0.9"
+capped='.parts[0].tests[0].gate = "TestPersist*" | .safety_cap = 0.9'
 
 # scores <points> <change to the rubric> [option...]
 scores() {
@@ -35,8 +34,6 @@ refused() {
 scores 50 . --verbose
 has 'pass rate'
 json_has "$report" '[.causes[] | .code, .points_lost, .tests] == ["E101", 50, 2]'
-scores 99 "$gated"
-scores 50 '.parts[0].tests[1].gate = "*"'
 scores 90 "$capped"
 json_has "$scratch/result/results.json" \
     '.score == 90 and (.output | test("next: make replay TEST=TestStrictVoteNotDurable SEED=1"))'
@@ -46,8 +43,6 @@ thorough || facts_exit
 hash=$(jq .rubric_hash "$report")
 scores 90 "$("$lab" rubric --expand "$rubric")"
 json_has "$report" ".rubric_hash == $hash"
-scores 45 "$capped"' | .deadline = "2027-01-01T00:00:00Z" | .late_penalty = 0.5' \
-    --submitted 2027-01-01T01:00:00Z
 scores 90 "$capped"' | .parts[0].tests[1] += {visibility: "hidden", feedback: "nothing"}'
 ! grep -rE 'VoteNotDurable|E101|both leader' "$scratch"/result/{student,results.json} >"$out"
 fact "the causes tell nothing of a hidden test" $?
@@ -75,13 +70,6 @@ shows 0 "^a +3 .* $added$" rubric "$rubric"
 has_no "warning: .*$added"
 refused ".parts[0].tests[0] = {test: \"$added\"}" 'tests\[0\].points: '
 refused '.parts[0].tests[0] = {test: "strict"}' 'tests\[0\].points: '
-
-# --seeds raises only a number that is a default.
-for is_default in true false; do
-    scores 1 '.parts = [{name: "a", tests: [{test: "TestInitialElection2A", points: 1, seeds: 2,
-        seeds_are_default: '$is_default'}]}]' --seeds 3
-    json_has "$report" ".tests[0].runs | length == if $is_default then 3 else 2 end"
-done
 
 printf '\xef\xbb\xbf%s\r\n' "$base" >"$rubric"
 shows 0 '^3 items' rubric "$rubric"

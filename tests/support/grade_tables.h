@@ -9,8 +9,7 @@
 #define TESTS_SUPPORT_GRADE_TABLES_H
 
 #include "tester/run/rubric/rubric.h"
-
-#define ROWS(table) (sizeof(table) / sizeof((table)[0]))
+#include "tests/support/rows.h"
 
 char *example_text(const char *text);
 json_t *example_json(const char *members);

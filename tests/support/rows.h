@@ -5,7 +5,8 @@
 
 #include <check.h>
 
-#define ROW_COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
+#define ROWS(table)      (sizeof(table) / sizeof((table)[0]))
+#define ROW_COUNT(table) ((int)ROWS(table)) /* libcheck counts with ints */
 
 #define add_table_test(tcase, test, table)                                     \
     tcase_add_loop_test(tcase, test, 0, ROW_COUNT(table))

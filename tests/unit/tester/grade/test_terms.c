@@ -283,7 +283,6 @@ static const char secret[SEAL_SECRET_MIN] = "a secret";
 
 static void write_key(const char *path, size_t size)
 {
-
     ck_assert(file_write(".", path, bytes_of(secret, size)));
 }
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: platforms
+# guards: cage
 # covers: tests/plugins/attack tests/support/attack_inside.sh
 # needs: attack/*.so
 #

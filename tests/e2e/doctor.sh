@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: platforms
+# guards: cage
 # covers: tester/cli/cmd_doctor.c tester/run/setup/checkup.*
 # thorough-needs: plugins/*.so
 #

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# guards: grades
 # sanitized: yes
 # covers: tester/grade/class tester/run/intake
 #

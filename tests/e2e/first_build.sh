@@ -113,9 +113,9 @@ done <<T
 0 test TestInitialElection2A
 0 grade TestContractTimeouts
 0 grade 2A --seeds 1 --impl $root/tests/plugins/compact/raft.c
-0 grade --seeds 1 --states 10 --no-judge --impl $root/build/plain/compact.so
+0 grade --seeds 1 --search 10 --no-judge --impl $root/build/plain/compact.so
 2 test TestContractTimeuots
-2 grade TestPaxosSingel TestPaxosCount
+2 grade TestPaxosSingel
 2 explain E999
 T
 CFLAGS=-nonsense shows 0 '^1 passed' test TestBasicKVSrv

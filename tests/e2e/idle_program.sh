@@ -19,8 +19,8 @@ without_program=(idle_program)
 stages=("$@")
 if [ $# = 0 ]; then
     # shellcheck disable=SC2016 # for make
-    mapfile -t stages < <(make -s -f Makefile -f <(echo 'listed: ; @printf "%s\n" $(filter-out plain-%,$(SHORT))') listed |
-        grep -vxFf <(printf '%s\n' "${without_program[@]}"))
+    mapfile -t stages < <(make -s -f Makefile -f <(echo 'listed: ; @echo $(filter-out plain-%,$(SHORT))') listed |
+        xargs -n 1 | grep -vxFf <(printf '%s\n' "${without_program[@]}"))
 fi
 
 # It notes which stage has started it.

@@ -106,8 +106,8 @@ never_passes() {
         'include "wrong"; must_fail($all; $none)' "$report")
     rm -rf "$scratch/sweep"
     "$lab" sweep "${tests[@]}" "$scratch/plain.so" --seed 3 --policy "$others" "${@:3}" -o "$scratch/sweep"
-    [[ $? == [13] ]] && is_true '$count > 0 and .passed == 0 and .failed + .not_applicable == 6 * $count' \
-        "$scratch/sweep/report.json" --argjson count ${#tests[@]}
+    [[ $? == [13] && ${#tests[@]} != 0 ]] &&
+        is_true ".passed == 0 and .failed + .not_applicable == 6 * ${#tests[@]}" "$scratch/sweep/report.json"
 }
 
 # tries_each_policy <lab>

@@ -182,7 +182,7 @@ mapfile -t guards < <(grep -l '^# guards:' tests/e2e/*.sh | xargs basename -s .s
 listed IN_CI >"$scratch/forms-in-ci"
 holds 'CI has the thorough form of each guard' lacks_none forms-in-ci "${guards[@]}" {regrades,untested,judge,releases}-all
 listed CHANGED CHOSEN=check >"$scratch/changed"
-holds 'and so has a change to any source' lacks_none changed "${guards[@]}" cage "${quick[@]}"
+holds 'and so has a change to any source' lacks_none changed "${guards[@]}" leaks "${quick[@]}"
 holds 'make check-all has all of CI, and every script' lacks_none ALL "${landing[@]}" "${scripts[@]}"
 holds 'the workflow runs each group' diff <(listed GROUPS) <(sed -n 's/.*{group: \([a-z]*\),.*/\1/p' .github/workflows/*.yml | sort)
 

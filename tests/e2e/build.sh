@@ -134,7 +134,8 @@ check_all() {
 
 # Containers may allow no bubblewrap, or root only.
 has_bubblewrap() {
-    $way "$lab" doctor 2>&1 | grep -q '^ok *bubblewrap'
+    # shellcheck disable=SC2086 # a command with its argument
+    cage_has bubblewrap $way
 }
 
 way='' other=()

@@ -13,8 +13,11 @@ cd "$(dirname "$0")/../.." || exit 2
 unset STAGES MAKEFLAGS MAKELEVEL
 tree=$scratch/tree
 
-# These test something else, or build a program of their own. A new stage is tried unless it is here.
-without_program=(idle_program)
+# These test something else. A new stage is tried unless it is here.
+without_program=(c_names commands_run deps edn idle_program lint make_screens resume runner slurm switch workflow)
+
+# These first read the program's file, or start it in a sandbox, where it cannot leave a note.
+without_note=' atomics cage layouts site '
 
 stages=("$@")
 if [ $# = 0 ]; then
@@ -63,7 +66,11 @@ replace_programs() {
 fails_by_program() {
     local log=$tree/build/check/$1 failures
     tail -n 20 "$log"
-    [ -e "$log.goals.started" ] || { echo 'It has not started the program.' && return 1; }
+    if [[ ! -e $log.goals.started && $without_note != *" $1 "* ]]; then
+        echo 'It has not started the program.'
+        return 1
+    fi
+
     read -r _ failures _ <"$log.tally" && [ "$failures" != 0 ]
 }
 
@@ -74,7 +81,7 @@ for ending in 0 1 2; do
     holds "the program only exits with $ending" replace_programs $ending || facts_exit
 
     rm -rf "$tree/build/check"
-    FAIL_FAST=1 SUM_LATER=yes make -k -C "$tree" "${stages[@]/#/check-}" >"$scratch/made" 2>&1
+    env -u THOROUGH -u EXHAUSTIVE FAIL_FAST=1 SUM_LATER=yes make -k -C "$tree" "${stages[@]/#/check-}" >"$scratch/made" 2>&1
     fact 'make has started every stage' $? "$(<"$scratch/made")"
 
     for stage in "${stages[@]}"; do

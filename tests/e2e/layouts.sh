@@ -32,7 +32,7 @@ use_cage() {
 
 layer=$scratch/trial
 "$layout_sh" make redhat "$layer" || exit 2
-if [ "$(inside "$lab" doctor 2>&1 | grep -cE '^ok +(bubblewrap|landlock) ')" != 2 ]; then
+if ! inside true 2>/dev/null || ! cage_has bubblewrap inside || ! cage_has landlock inside; then
     skip 'other layouts' 'no usable bwrap, Landlock or overlay for an ordinary user'
     facts_exit
 fi

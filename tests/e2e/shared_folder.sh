@@ -18,8 +18,7 @@ real=${1:-}
 good=$root/examples/raft/raft.c
 terms=(TestInitialElection2A --seeds 1)
 
-"$lab" doctor >"$out"
-grep -q '^ok  *landlock ' "$out" || { skip 'a shared folder' 'no Landlock' && facts_exit; }
+cage_has landlock || { skip 'a shared folder' 'no Landlock' && facts_exit; }
 
 # desktop <command...>: runs it where the current folder is shared.
 desktop() {

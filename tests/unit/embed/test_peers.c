@@ -1,5 +1,10 @@
 /* test_peers.c - what the steps of a body do to the peers and the network.
  * Layer: tests. tests/e2e/embed.sh runs longer programs at many seeds. */
+#include <errno.h>
+#include <linux/futex.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
 #include "tests/support/embed_helper.h"
 #include "tests/support/rows.h"
 #include "tests/support/suites.h"
@@ -151,6 +156,25 @@ static void restart_at_once(struct raftlab_cluster *cluster, void *unused)
     commit_once(cluster, unused);
 }
 
+/* The word has another value than this expects, so the kernel returns at once.
+ */
+static bool futex_reaches_kernel(void)
+{
+    int word = 0;
+    return syscall(SYS_futex, &word, FUTEX_WAIT, 1, NULL, NULL, 0) == -1 &&
+           errno == EAGAIN;
+}
+
+START_TEST(the_rest_of_the_program_may_wait_for_a_futex)
+{
+    struct raftlab_options options = usual_options();
+    ck_assert(futex_reaches_kernel());
+    expect(raftlab_run_raft(&options, commit_once, NULL), RAFTLAB_PASSED,
+           "passed");
+    ck_assert(futex_reaches_kernel());
+}
+END_TEST
+
 static const raftlab_body waits[] = {wait_in_vain, join_twice, restart_at_once};
 
 START_TEST(a_step_waits_as_long_as_the_header_says)
@@ -203,6 +227,7 @@ SUITE(embed_peers)
     add_table_test(all, a_leader_that_stops_is_replaced_and_catches_up,
                    outages);
     add_table_test(all, a_step_waits_as_long_as_the_header_says, waits);
+    tcase_add_test(all, the_rest_of_the_program_may_wait_for_a_futex);
     add_table_test(all, a_mode_changes_the_run, modes);
     suite_add_tcase(suite, all);
     return suite;

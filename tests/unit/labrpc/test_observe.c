@@ -16,6 +16,19 @@
 #include "tests/support/sim_helper.h"
 #include "tests/support/suites.h"
 
+/* This handler answers with the number of the call that it serves. */
+struct informant {
+    struct labrpc_network *net;
+};
+LABRPC_METHOD(informant, Net, Whose, junk_number, junk_number);
+
+void on_Whose(struct informant *self, const struct junk_number *args,
+              struct junk_number *reply)
+{
+    (void)args;
+    reply->number = (int64_t)labrpc_served_here(self->net);
+}
+
 enum { CALLS = 1000, WORD = 16 };
 
 static char words[CALLS][WORD];
@@ -222,6 +235,35 @@ START_TEST(a_run_is_the_same_with_and_without_an_observer)
 }
 END_TEST
 
+static int64_t ask_whose(struct labrpc_end *end)
+{
+    struct junk_number reply = {0};
+    ck_assert(call_Whose(end, &(struct junk_number){0}, &reply));
+    return reply.number;
+}
+
+static void ask_handlers(void)
+{
+    static const struct labrpc_method *const methods[] = {&rpc_Whose, NULL};
+    struct world *w = world_new(1, true);
+    struct informant receiver = {w->net};
+    labrpc_server_add(w->server, "Net", &receiver, methods);
+    struct labrpc_end *direct = world_end(w, "direct", "server");
+    labrpc_make_direct(direct);
+
+    ck_assert_int_eq(ask_whose(w->end), 1);
+    ck_assert_int_eq(ask_whose(direct), 0);
+    ck_assert_int_eq(ask_whose(w->end), 2);
+    ck_assert_uint_eq(labrpc_served_here(w->net), 0);
+    world_free(w);
+}
+
+START_TEST(only_the_handler_of_a_counted_call_serves_one)
+{
+    in_sim(1, SIM_FIFO, ask_handlers);
+}
+END_TEST
+
 SUITE(labrpc_observe)
 {
     Suite *suite = suite_create("labrpc_observe");
@@ -231,6 +273,7 @@ SUITE(labrpc_observe)
     tcase_add_test(one, the_test_drops_and_copies_messages);
     tcase_add_test(one, a_call_whose_server_crashes_says_so);
     tcase_add_test(one, a_reply_to_a_caller_that_has_crashed_says_so);
+    tcase_add_test(one, only_the_handler_of_a_counted_call_serves_one);
     suite_add_tcase(suite, one);
 
     TCase *all = tcase_create("all");

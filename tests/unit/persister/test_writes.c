@@ -3,6 +3,7 @@
 #include <check.h>
 
 #include "persister/store.h"
+#include "sim/node.h"
 #include "tests/support/sim_helper.h"
 #include "tests/support/suites.h"
 
@@ -135,6 +136,47 @@ START_TEST(a_gap_or_an_overtaking_save_is_a_misuse)
 }
 END_TEST
 
+static struct write_event seen;
+
+static void see(const struct write_event *event)
+{
+    seen = *event;
+}
+
+static void write_twice(void *ps)
+{
+    begin(ps, 0, "a");
+    begin(ps, 1, "b");
+}
+
+static void write_on_server(void *unused)
+{
+    struct persister *ps = persister_new();
+    struct sim_node *node = sim_node_new("server", 2);
+    (void)unused;
+    persister_slow(ps, SIM_SECOND);
+
+    sim_node_boot(node);
+    sim_node_call(node, "writer", write_twice, ps);
+
+    sim_node_crash(node);
+    sim_node_free(node);
+    persister_free(ps);
+}
+
+START_TEST(an_observer_sees_whose_write_begins)
+{
+    persister_observe_writes(see);
+    sim_ok(1, SIM_RANDOM, write_on_server, NULL);
+    persister_observe_writes(NULL);
+
+    ck_assert_int_eq(seen.what, WRITE_BEGINS);
+    ck_assert_int_eq(seen.server, 2);
+    ck_assert_uint_eq(seen.number, 2);
+    ck_assert_uint_eq(seen.amount, SIM_SECOND);
+}
+END_TEST
+
 SUITE(persister_writes)
 {
     Suite *suite = suite_create("persister_writes");
@@ -145,6 +187,7 @@ SUITE(persister_writes)
         tc, a_crash_keeps_any_prefix_unless_the_disk_is_held_or_failing,
         DISK_OPEN, DISK_FAILING + 1);
     tcase_add_test(tc, a_gap_or_an_overtaking_save_is_a_misuse);
+    tcase_add_test(tc, an_observer_sees_whose_write_begins);
     suite_add_tcase(suite, tc);
     return suite;
 }

@@ -5,6 +5,7 @@
 #include <fenv.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include "sim/node.h"
@@ -269,6 +270,25 @@ START_TEST(a_judge_is_reused_but_its_runs_are_not)
 }
 END_TEST
 
+/* Stops the timer, as if this run had used up its time. */
+static void use_up_budget(uint64_t tag, struct verdict *verdict)
+{
+    struct itimerval stopped = {0}, left = {0};
+    setitimer(ITIMER_VIRTUAL, &stopped, &left);
+    verdict->scenario_step = timerisset(&left.it_value);
+    (void)tag;
+}
+
+START_TEST(each_run_of_a_reused_child_has_its_own_cpu_budget)
+{
+    const struct verdict *verdicts = run_caged(use_up_budget, true);
+    expect_one_child(verdicts);
+    for (int i = 1; i < JOBS_MAX; i++) {
+        ck_assert_int_eq(verdicts[i].scenario_step, 1);
+    }
+}
+END_TEST
+
 SUITE(tester_reuse)
 {
     Suite *suite = suite_create("tester_reuse");
@@ -285,9 +305,10 @@ SUITE(tester_reuse)
                        a_failure_comes_from_a_new_child_and_suspends_reuse);
         tcase_add_test(runs, a_plugin_that_maps_memory_gets_new_children);
         tcase_add_test(runs, a_judge_is_reused_but_its_runs_are_not);
+        tcase_add_test(runs, each_run_of_a_reused_child_has_its_own_cpu_budget);
     } else if (!sim_has_address_sanitizer()) {
         suite_skip("reusing processes", "not possible on this machine",
-                   5 + HARMS);
+                   6 + HARMS);
     }
     suite_add_tcase(suite, runs);
     return suite;

@@ -1,9 +1,11 @@
 #!/bin/sh
 # make grade: shows the parts and the total of a reference solution, and what to try next.
 # Usage, in the root: tools/grade_reference.sh OPTION...     the options of raftlab grade
-echo 'Grading the reference solution. This command would list every test:'
-echo "  ./raftlab grade $*"
-sheet=$(./raftlab grade --brief "$@")
+echo 'Grading the reference solution. For a row for each test, type instead:'
+echo "  ./raftlab grade $* --verbose"
+
+# The reference is trusted, so a machine that cannot cage it may grade it too.
+sheet=$(./raftlab grade --brief --cage=weak "$@")
 status=$?
 
 # A grade with failures ends with a command of its own.

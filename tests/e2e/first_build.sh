@@ -65,13 +65,13 @@ has_no build/optimized
 # ---- What make grade prints in a pipe ----
 
 ln -s "$lab" raftlab
-expect 0 '^total +([1-9][0-9]*) of +\1 points$' tools/grade_reference.sh --cage=weak 2A --seeds 1
+expect 0 '^total +([1-9][0-9]*) of +\1 points$' tools/grade_reference.sh 2A --seeds 1
 has '^part 2A '
 has '^  \./raftlab new '
 has_no '^pass |.{81}'
 tail -n 1 "$out" | grep -qE '^[1-9][0-9]* passed, 0 failed$'
 fact 'and it ends with its count' $?
-expect 1 '^total +0 of ' tools/grade_reference.sh --cage=weak TestBasicAgree2B --seeds 1 --impl "$root/course/labs/raft/raft.c"
+expect 1 '^total +0 of ' tools/grade_reference.sh TestBasicAgree2B --seeds 1 --impl "$root/course/labs/raft/raft.c"
 has_no 'try next'
 
 # ---- What leaves the checkout ----

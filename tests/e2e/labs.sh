@@ -50,7 +50,7 @@ while read -r name part skeleton needs; do
     holds "$name has its skeleton" cmp "$folder/$skeleton" "$root/course/labs/$name/$skeleton"
     expect 0 '^Hand in ' make -s -C "$folder" CFLAGS=-Werror handin
     shows 0 '^[1-9][0-9]* tests, [1-9][0-9.]* points$' list "$part" --lab "$name"
-    expect 0 "^tools/grade_reference.sh --cage=weak --lab $name$" make -n -C "$root" -o raftlab grade LAB="$name"
+    expect 0 "^tools/grade_reference.sh --lab $name$" make -n -C "$root" -o raftlab grade LAB="$name"
 done <all
 shows 0 '^You write messages.h, coordinator.cpp and participant.cpp,' new --lab txn --c++ objects
 holds 'a lab that needs no Raft has none' test -z "$(find paxos lock -name raft.c)"

@@ -77,7 +77,7 @@ done <<'T'
 1 FAIL true && facts_exit
 1 FAIL needs /none; holds x true; facts_exit
 T
-expect 1 'has a reason to end early' stage_with $'! thorough || true\nfalse || facts_exit'
+expect 1 'early end needs a reason' stage_with $'! thorough || true\nfalse || facts_exit'
 FAIL_FAST=1 expect 1 '^1 passed, 1 failed$' stage_with 'holds x false'
 
 # ---- A stage that hangs is stopped, with all that it has started ----

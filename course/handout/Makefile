@@ -9,7 +9,7 @@
 LABS  := $(patsubst raftlab/rubrics/%.tests,%,$(sort $(wildcard raftlab/rubrics/*.tests)))
 parts  = $(shell sed -n 's/^PARTS := //p' $(1)/Makefile)
 PARTS := $(foreach lab,$(LABS),$(call parts,$(lab)))
-INNER := next lab test race watch replay why picture debug explain run play cluster handin c++
+INNER := next lab test race watch replay why picture debug explain run play cluster handin c++ help-all
 
 .PHONY: all grade clean doctor help $(PARTS) $(INNER)
 
@@ -31,9 +31,8 @@ doctor:
 	    exit 2; }
 	@raftlab/raftlab doctor --cage=weak $(if $(wildcard $(foreach suffix,cpp cc cxx,$(LABS:%=%/*.$(suffix)))),--c++)
 
-# The examples in the help name parts that this handout has.
-own_parts = s/make 2A/make $(firstword $(PARTS))/; s/2A 2B/$(wordlist 1,2,$(call parts,$(firstword $(LABS))))/
-
+# The example in the help names a part that this handout has.
 help:
-	@sed -n '/^\s*$$/q; $(own_parts); s/^[^#]*# //p' Makefile
-	@sed -n '/^$$/q; $(own_parts); s/^# //p' raftlab/lab.mk
+	@sed -n '/^\s*$$/q; s/make 2A/make $(firstword $(PARTS))/; s/^[^#]*# //p' Makefile
+	@echo 'Most of your work is in the folder of a lab: $(LABS)'
+	@echo 'There, "make help" lists the targets that you need.'

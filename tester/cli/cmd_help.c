@@ -133,7 +133,7 @@ static int cmd_help(const struct options *options)
     bool in_handout = is_in_handout();
     if (in_handout) {
         print_section("In the folder of a lab, make runs these commands on "
-                      "your code; 'make help' lists its targets.");
+                      "your code; 'make help-all' lists its targets.");
     }
     for (const struct command_row *row = command_rows; row->group || row->name;
          row++) {

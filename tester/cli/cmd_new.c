@@ -229,7 +229,7 @@ static int cmd_new(const struct options *options)
              ? new_other(folder, options)
              : new_lab(folder, options));
     if (ok && options->new_update) {
-        printf("%s now uses this raftlab; 'make help' lists its targets.\n",
+        printf("%s now uses this raftlab; 'make help-all' lists its targets.\n",
                folder);
     }
     return ok ? STATUS_PASSED : STATUS_USAGE;
@@ -266,7 +266,7 @@ const struct command command_new = {
         "2A\n"
         "  election.c    an example: the smallest Raft that passes part 2A\n"
         "  what-if.json  an example scenario for 'raftlab run'\n"
-        "  Makefile      with lab.mk; 'make help' lists the targets\n\n"
+        "  Makefile      with lab.mk; 'make help' lists the main targets\n\n"
         "It also gets compile_flags.txt for clangd, and .vscode for debugging "
         "in VS Code.\n\n"
         "Examples:\n"

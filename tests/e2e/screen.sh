@@ -37,6 +37,7 @@ why_agrees() {
 # ---- Width and pager ----
 
 screen '^  make next ' 'make help'
+screen '^  make next ' 'make help-all'
 screen '^[0-9]+$' "RAFTLAB_PAGER='wc -l' $lab help"
 screen '^Usual causes' "RAFTLAB_PAGER='wc -l' $lab explain E103"
 screen '^Unless a command' "RAFTLAB_PAGER=no-such-pager $lab help"

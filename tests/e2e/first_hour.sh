@@ -21,8 +21,8 @@ offer='make (-C mine )?lab NAME=0-warmup'
 shows 0 "$offer" new "$mine"
 holds 'both READMEs offer the warm-up' test -z "$(grep -LE "$offer" README.md "$mine/README.md")"
 expect 0 '"make help-all"' student help
-holds 'the help teaches one loop' diff <(awk '$1 == "make" { print $2 }' "$out") <(printf '%s\n' next why grade handin)
 has_no '(LIST|VAR|SEEDS|ARGS)='
+holds 'the help teaches one loop' test "$(awk '$1 == "make" { print $2 }' "$out" | xargs)" = 'next why grade handin'
 expect 0 'NAME=0-warmup' student help-all
 fact 'the whole help fits a terminal' $(($(fold -w 80 "$out" | wc -l) > 23))
 for text in course/labs/*/README.md; do

@@ -52,7 +52,7 @@ for name in late twice; do
     student next RAFT=$name
     student why RAFT=$name
 done >>"$scratch/failures"
-counted failures "$(grep -c '^Next: make why' "$scratch/failures")" 3
+counted failures "$(grep -cE '^Next(: make why|, after you have written)' "$scratch/failures")" 3
 {
     sed 's/\]([^)]*)/]/g' "$mine"/{README.md,DEBUGGING.md,raft.c} "$scratch/failures"
     jq -r '.steps[].name' course/labs/raft/lab.json

@@ -4,7 +4,7 @@
 # covers: tester/cluster/harness/silences.c tester/cluster/oracle/oracle_stable.c
 # needs: raftcore-queued.so
 #
-# The references pass every step of both scenario languages (docs/scenarios.md). A fault has a case of its
+# The references pass every step of both scenario languages (docs/scenario-reference.md). A fault has a case of its
 # own where it can, because a second fault may hide from the oracles that the first does not count as one.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

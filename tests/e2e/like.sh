@@ -5,7 +5,7 @@
 # covers: tester/run/rubric/course_scenarios.c
 # needs: plain-kit
 #
-# Scenarios that are like a test of any lab (docs/scenarios.md). shrink_labs.sh has those that shrink writes.
+# Scenarios that are like a test of any lab (docs/scenario-reference.md). shrink_labs.sh has those that shrink writes.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh

@@ -59,7 +59,7 @@ def steered(name, end, without, options=(), **head):
 QUEUED = ("--impl", "build/plain/raftcore-queued.so")
 AGREE = [do("agree", command="z", **{"with": [0, 1, 2]})]
 CATCH_UP = [do("catch_up", command="z", **{"with": [1, 2]})]
-# docs/scenarios.md: "agree" leaves links and slow parts as they are, and restarts no server.
+# docs/scenario-reference.md: "agree" leaves links and slow parts as they are, and restarts no server.
 OUTLAST_AGREE = {"link", "links", "partition", "slow", "crash", "crash_at"}
 
 FRAMES = [

@@ -1,5 +1,5 @@
 /* like.h - scenarios that are "like" a test, for any protocol.
- * Layer: tester/cluster/scenario. The guide: docs/scenarios.md.
+ * Layer: tester/cluster/scenario. The guide: docs/scenario-reference.md.
  *
  * The test supplies the servers, its .setup and the rules that hold whatever a
  * test does. Clocks run, and messages flow unless a step says otherwise. */

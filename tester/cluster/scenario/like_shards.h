@@ -1,6 +1,6 @@
 /* like_shards.h - the steps of a scenario that has "first_groups".
- * Layer: tester/cluster/scenario. The guide: docs/scenarios.md, "Moving
- * shards".
+ * Layer: tester/cluster/scenario. The guide: docs/scenario-reference.md,
+ * "Moving shards".
  *
  * They mean the same in both sharded labs. Each change follows whatever
  * configuration is current, so any subset of the steps is a fair scenario.

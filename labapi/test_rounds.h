@@ -34,7 +34,7 @@ struct round_limits {
  * leave with a call open, and messages are held. All return much later. The
  * outage does not count against .time_limit_s, but the operations do: allow a
  * minute for them in each round. Both end early if the solution makes them too
- * costly (docs/swarm.md). These rounds take no .drift_per_1000 or .jump_ms.
+ * costly (docs/faults.md). These rounds take no .drift_per_1000 or .jump_ms.
  *
  * For most of a long outage, the clerks and all servers but the .spared ones
  * are paused. A plan that sets .victims may not have so many paused at once.

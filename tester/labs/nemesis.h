@@ -1,5 +1,5 @@
 /* nemesis.h - random faults, of kinds and strengths that each seed draws anew.
- * Layer: tester/labs. docs/swarm.md.
+ * Layer: tester/labs. docs/faults.md.
  *
  *     struct nemesis nemesis;
  *     nemesis_begin(c, &nemesis);

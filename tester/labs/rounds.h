@@ -1,5 +1,5 @@
 /* rounds.h - what the texts of the built-in labs allow in a round of faults.
- * Layer: tester/labs. docs/swarm.md. */
+ * Layer: tester/labs. docs/faults.md. */
 #ifndef TESTER_LABS_ROUNDS_H
 #define TESTER_LABS_ROUNDS_H
 

@@ -1,5 +1,5 @@
 /* rounds_services.c - rounds of faults for the services that have one group.
- * Layer: tester/labs. docs/swarm.md. Each states its load and its demand for
+ * Layer: tester/labs. docs/faults.md. Each states its load and its demand for
  * progress; rounds.h has the faults. */
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/clients/history.h"

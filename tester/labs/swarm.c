@@ -1,5 +1,5 @@
 /* swarm.c - part W, "swarm": safety under random faults, then progress.
- * Layer: tester/labs. docs/swarm.md. */
+ * Layer: tester/labs. docs/faults.md. */
 #include <stdio.h>
 
 #include "tester/cluster/harness/clients/clients.h"

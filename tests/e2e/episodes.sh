@@ -5,7 +5,7 @@
 # needs: compact.so mutants/field/36-*.so
 # thorough-needs: zoo/*.so mutants/right/*.so
 #
-# Episodes (docs/swarm.md) accuse no correct Raft, and a failing one becomes a
+# Episodes (docs/faults.md) accuse no correct Raft, and a failing one becomes a
 # scenario. The patches of tests/mutants/field/ check which bugs they find.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

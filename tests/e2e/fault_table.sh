@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # group: labs
-# covers: tools/docs/faults.py tests/data/fault_reasons.json docs/faults.md
+# covers: tools/docs/faults.py tests/data/fault_reasons.json
 # covers: tester/cluster/harness/faults_met.* tester/cluster/rounds rubrics course/labs/*/rubric.json
 #
-# Each lab's grade plays every fault that its text allows (docs/faults.md).
+# Each lab's grade plays every fault that its text allows (tester/cluster/rounds/README.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the table of docs/faults.md: which lab meets which fault in its default grade.
+"""Prints the table of tester/cluster/rounds/README.md: which lab meets which fault in its default grade.
 
 Usage, in the root of a built checkout: tools/docs/faults.py [--all] [--reasons FILE] [LAB...]
 

@@ -1,6 +1,6 @@
 /* episode.h - a short random scenario, drawn while it is played.
  * Layer: tester/cluster/episode; includes tester/cluster/scenario.
- * docs/swarm.md.
+ * docs/faults.md.
  *
  * An episode is at most 30 operations, each with its own random stream. An
  * operation looks at what the servers have returned and saved, and plays a few

@@ -1,5 +1,5 @@
 /* explore.h - runs that branch where they reach a new situation.
- * Layer: tester/cluster/harness. docs/swarm.md.
+ * Layer: tester/cluster/harness. docs/faults.md.
  *
  * A branch is the same run up to a sleep of the test; from there on test and
  * network draw other numbers. Its path names the sleeps, counted from the

@@ -1,6 +1,6 @@
 /* faults_met.h - which kinds of fault have taken effect in a run.
- * Layer: tester/cluster/harness. For simulated runs. docs/faults.md defines the
- * kinds, and shows which labs meet them. */
+ * Layer: tester/cluster/harness. For simulated runs. The kinds, and which labs
+ * meet them: tester/cluster/rounds/README.md. */
 #ifndef TESTER_CLUSTER_HARNESS_FAULTS_MET_H
 #define TESTER_CLUSTER_HARNESS_FAULTS_MET_H
 

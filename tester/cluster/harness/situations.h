@@ -1,5 +1,5 @@
 /* situations.h - which situations of the protocol has a run reached?
- * Layer: tester/cluster/harness. docs/swarm.md.
+ * Layer: tester/cluster/harness. docs/faults.md.
  *
  * They are read off the events that a tape has (observe.h), in constant time
  * for each message, and without knowing what messages look like: by what sender

@@ -268,7 +268,7 @@ static void op_jump(struct round *r, int victim)
 }
 
 /* Faults hide each other, so a round leaves out a random half of the rows
- * (docs/swarm.md). */
+ * (docs/faults.md). */
 static const struct {
     void (*play)(struct round *r, int victim);
     unsigned weight;

@@ -1,5 +1,5 @@
 /* coverage.h - the situations that the runs of a suite have reached.
- * Layer: tester/run/report. docs/swarm.md. */
+ * Layer: tester/run/report. docs/faults.md. */
 #ifndef TESTER_RUN_REPORT_COVERAGE_H
 #define TESTER_RUN_REPORT_COVERAGE_H
 

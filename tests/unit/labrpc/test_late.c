@@ -1,5 +1,5 @@
 /* test_late.c - late messages, copies and full queues.
- * Layer: tests. docs/swarm.md. */
+ * Layer: tests. docs/faults.md. */
 #include <check.h>
 
 #include "labrpc/flow.h"

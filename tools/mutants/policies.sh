@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Which policy finds which mistake of tests/mutants/schedule, and at what price: the
-# table of docs/schedules.md. A seed finds one if one of the tests fails at it.
+# table of sim/README.md. A seed finds one if one of the tests fails at it.
 # Usage: tools/mutants/policies.sh [SEEDS], after make has built the mutants (make policies).
 set -u
 cd "$(dirname "$0")/../.." || exit 2

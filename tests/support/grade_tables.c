@@ -93,7 +93,7 @@ json_t *example_result(const char *runs)
 {
     json_t *result = json_object();
     member_set_number(result, "passed", count_runs(runs, "p"));
-    member_set_number(result, "failed", count_runs(runs, "fuch"));
+    member_set_number(result, "failed", count_runs(runs, "fuchm"));
     member_set_number(result, "not_applicable", count_runs(runs, "nt"));
     member_set_number(result, "not_judged", count_runs(runs, "?!"));
     member_set_number(result, "unsafe_runs", count_runs(runs, "u"));
@@ -101,6 +101,10 @@ json_t *example_result(const char *runs)
 
     if (count_runs(runs, "h!") > 0) {
         json_object_set_new(result, "stopped", json_true());
+    }
+    if (count_runs(runs, "m") > 0) {
+        json_object_set_new(result, "failure",
+                            json_pack("{ss}", "code", "E332"));
     }
     if (count_runs(runs, "?") > 0) {
         member_set_number(result, "no_verdict", count_runs(runs, "?"));

@@ -28,6 +28,7 @@ struct rubric example_rubric(const char *top, const char *parts);
  *     c  crashed              !  undecided, since it had to be stopped
  *     h  hung, and so failed and had to be stopped
  *     i  an internal error    -  left out
+ *     m  broke a rule of form
  *
  * A space ends the letters, too. */
 json_t *example_result(const char *runs);

@@ -179,6 +179,31 @@ START_TEST(a_gate_opens_if_half_of_its_runs_pass)
 }
 END_TEST
 
+START_TEST(form_closes_a_gate_only_if_all_of_its_several_tests_fail)
+{
+    static const struct example one[] = {
+        {"form", "mmmm pppp", .report = "'score': 4"},
+        {"harm", "ffff pppp", .report = "'score': 0"},
+    };
+    CHECK_ALL("'A': [{'test': '$a', 'gate': '*'}],"
+              "'B': [{'test': '$c', 'needs': 'A', 'points': 4}]",
+              one);
+
+    static const struct example two[] = {
+        {"the first", "mmmm pppp pppp", .report = "'score': 5"},
+        {"the second", "pppp mmmm pppp", .report = "'score': 5"},
+        {"both, but one in few runs", "mmmm ppmm pppp", .report = "'score': 4"},
+        {"both", "mmmm mmmm pppp",
+         .report = "'score': 0, 'tests': [{}, {}, {'blocked_by': '$a'}]"},
+        {"harm is named first", "mmmm ffff pppp",
+         .report = "'score': 0, 'tests': [{}, {}, {'blocked_by': '$b'}]"},
+    };
+    CHECK_ALL("'A': [{'test': ['$a', '$b'], 'gate': '*'}],"
+              "'B': [{'test': '$c', 'needs': 'A', 'points': 4}]",
+              two);
+}
+END_TEST
+
 START_TEST(a_needed_part_without_a_gate_must_pass_whole)
 {
     static const struct example examples[] = {
@@ -544,6 +569,8 @@ SUITE(tester_sheet)
     tcase_add_test(tc, a_test_earns_its_points_by_its_share_of_passes);
     tcase_add_test(tc, with_partial_credit_each_passing_run_earns_its_share);
     tcase_add_test(tc, a_gate_opens_if_half_of_its_runs_pass);
+    tcase_add_test(tc,
+                   form_closes_a_gate_only_if_all_of_its_several_tests_fail);
     tcase_add_test(tc, a_needed_part_without_a_gate_must_pass_whole);
     tcase_add_test(tc, the_cap_applies_to_whatever_may_hide_a_safety_bug);
     tcase_add_test(tc, the_cap_names_the_gravest_test_that_a_student_may_see);

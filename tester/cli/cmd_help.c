@@ -97,9 +97,9 @@ static void print_steps(void)
 static const struct command steps_topic = {
     .usage = "run FILE.json [OPTIONS]",
     .about =
-        "These are the steps of a scenario (docs/scenarios.md), each with its "
-        "keys, an example, and what that example does. Keys in brackets are "
-        "optional.\n\n"
+        "These are the steps of a scenario (docs/scenario-reference.md), each "
+        "with its keys, an example, and what that example does. Keys in "
+        "brackets are optional.\n\n"
         "To write a timed scenario, save some faults with 'raftlab run "
         "--partition leader@2s-5s -o FILE.json', and add steps in the order of "
         "their times. at_ns counts nanoseconds, so 2000000000 is 2 s. A server "

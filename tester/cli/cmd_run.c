@@ -88,7 +88,8 @@ static const char *fault_option_given(void)
 
 static const char only_some_labs[] =
     "options can describe faults only for raft, fullraft, kvraft and kvraft1; "
-    "for another lab, write a scenario with \"like\" (docs/scenarios.md)";
+    "for another lab, write a scenario with \"like\" "
+    "(docs/scenario-reference.md)";
 
 /* False: one line was printed. */
 static bool find_named_lab(const char *name, enum fault_lab *lab)

@@ -251,7 +251,7 @@ void put_proposal(const struct witness *w, struct text *text,
                  "to turn these checks on, %s this guess%s and %s: "
                  "RAFT_NAMES(\"%.*s\");\n",
                  to.has_open ? "complete" : "check",
-                 to.has_open ? " (docs/diagnosis.md)" : "",
+                 to.has_open ? " (docs/messages.md)" : "",
                  before[0] ? "replace your line" : "add it to your code",
                  (int)strlen(to.pairs) - 2, to.pairs + 1);
     }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Lists the pages and anchors of the manual that a release names and that are gone, and exits 1 if there is one.
 
-Usage: tools/docs/released_links.py COMMIT...    in the root
+Usage: tools/site/released_links.py COMMIT...    in the root
 
 Users keep a release's messages, headers and texts, so what these name in docs/ must stay. When a
 section moves or is renamed, leave <a id="its-old-anchor"></a> beside its new heading, or beside a
@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import Iterator
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).parent.parent / "site"))
 import links  # noqa: E402
 
 PAGE = r"[a-z0-9-]+\.md(#[a-z0-9_-]+)?"

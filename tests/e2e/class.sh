@@ -129,7 +129,7 @@ has '^total +0 of'
 shows 0 '^total +10 of +10 ' grade search --search 20
 has 'code that does nothing may earn'
 shows 0 '^total +5 of +5 ' grade TestInitialElection2A search --seeds 1
-has 'so it is left out'
+has 'left out 1 test, which needs a part'
 echo '{"parts": [{"name": "a", "points": 1, "tests": [{"races": "2A"},
     {"test": "TestReElection2A", "visibility": "hidden"}]}]}' >covered.json
 shows 0 ' rule +races' rubric covered.json

@@ -18,11 +18,11 @@ read -ra flags < <("$lab" flags)
 # plant <folder and number of a mutant>: sets $so.
 plant() { so=$(echo build/plain/mutants/"$1"-*.so); }
 
-# The first line of each failure in $out has at most 25 words. A quoted key or
-# value counts as one.
+# The first line of each failure's symptom in $out has at most 25 words. A quoted key or
+# value counts as one. A diagnosed mistake stands before that line.
 is_brief() {
     awk '/^[^ ]/ { first = /^(fail|timeout|crash|deadlock|livelock|misuse|memory|exit)|, seed [0-9]+: / }
-        first && /^  [^ ]/ { first = 0; gsub(/"[^"]*"/, "q"); if (NF > 25) { print; long = 1 } }
+        first && /^  [^ ]/ && !/^  mistake: / { first = 0; gsub(/"[^"]*"/, "q"); if (NF > 25) { print; long = 1 } }
         END { exit long }' "$out" >"$scratch/long"
     fact "the first line is brief" $? "$(cat "$scratch/long")"
 }

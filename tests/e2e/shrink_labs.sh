@@ -66,11 +66,11 @@ shardkv 05 TestShardRetryAfterMove 1 8 retries its append ; calls Move\(3, 1\) ;
 pb 01 TestViewWaitsForAck 1 2 calls Ping \{server: ., number: .\} on server 0 ; ^ +it replies \{number: 2,
 pb 12 TestPBLateTransfer 1 1 1\. the test's own code runs$ ; ^ +server 2 starts$ ; has not returned
 pb 19 TestPBEpisodeTwo 30 7 Transfer from server . to server . fails, but arrives after ; server . restarts
-pb 24 TestPBLateAnswer 1 9 the reply to .* Forward from server . to server . is delayed for
+pb 24 TestPBLateAnswer 1 10 the reply to .* Forward from server . to server . is delayed for
 paxos 01 TestPaxosManyUnreliable 1 3 calls Start \{.*value: ".*"\} on server .$
 paxos 12 TestPaxosStorms 1 9 Step from server . to server . is lost ; the reply to .* is delayed for
 paxos 15 TestPaxosEpisodeTwo 1 6 1\. the test's own code runs up to its random faults ; the test demands progress ; then: paxos_min
-mapreduce 07 TestMREpisodeOne 2 2 the reply to .* Report from server . to server 0 is lost ; then: Done returned true, but there is no file
+mapreduce 07 TestMREpisodeOne 42 2 the reply to every Report is lost ; then: Done returned true, but there is no file
 mapreduce 14 TestMREpisodeOne 2 3 GetTask from server . to server 0 is lost ; which replies \{done: false\} ; after 250 s
 txn 07 TestTxnUnreliable 1 4 Decide from server . to server . is lost ; then: client . has waited
 txn 12 TestTxnLocksRecovered 2 4 ^shrunk to .*20 of 20 ; every Prepare .* is delayed ; server . restarts$ ; then: T[0-9]+ read "." without

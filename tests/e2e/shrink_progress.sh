@@ -53,7 +53,7 @@ holds 'a command that is left may be committed' is_true_of_list \
 
 one_server_less='s/replicas_new(config->count,/replicas_new(config->count - 1,/'
 plant shardctrler/clerk.c "$one_server_less"
-shrinks TestCtrlerBasic 1 6 'ctrler_[a-z]+ of clerk'
+shrinks TestCtrlerBasic 1 4 'ctrler_[a-z]+ of clerk'
 plant kvraft1/clerk.c "$one_server_less"
 shrinks TestOnePartitionKVRaft1 1 1 'kvraft1_[a-z]+ of clerk'
 

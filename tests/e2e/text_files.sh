@@ -71,7 +71,7 @@ expect 2 'not enough memory to read the file .the limit for a history' capped li
 expect 2 'wide.json:1: the line is longer than 8 MiB' capped lincheck "$scratch/wide.json"
 yes '{:process 0 :type :invoke :f :read}{:process 0 :type :ok :f :read :value nil}' |
     head -n 600000 >"$scratch/long.edn"
-cap_kib=100000 expect 2 'not enough memory to check' capped lincheck "$scratch/long.edn"
+cap_kib=120000 expect 2 'not enough memory to check' capped lincheck "$scratch/long.edn"
 # Below some limit the kernel or the loader gives up. Above it, raftlab must never abort.
 for cap in $(seq 26000 4000 62000); do
     cap_kib=$cap capped lincheck "$scratch/long.edn" >"$out" 2>&1

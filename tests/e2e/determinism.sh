@@ -73,6 +73,11 @@ for test in "${tests[@]}"; do
     done
 done
 
+# Link-time optimization must not show the program's own accesses to the race detector.
+if [ "${2:-}" = all ]; then
+    expect 0 '^1 passed' build/fast/raftlab test TestManyElections2A --race --impl build/plain/raft-race.so
+fi
+
 # Run the suite once, stopping its children again and again, with other work on
 # the processors.
 hold_up() {

@@ -39,8 +39,8 @@ build/pgo/use/%.o: raftcore/%.c build/pgo/trained.json
 
 # ---- make fast: the program, optimized by a profile of the labs ------------
 
-# What runs spend their time in. malloc.c is left out as above.
-TRAINED := $(basename $(filter-out sim/calls/malloc.c,$(filter $(HOT_plain) base/% sim/% \
+# What runs spend their time in. The two that variants.mk compiles without LTO are left out.
+TRAINED := $(basename $(filter-out sim/calls/malloc.c sim/wide_atomics.c,$(filter $(HOT_plain) base/% sim/% \
                labrpc/% persister/% raftapi/% lincheck/% tester/cluster/harness/% tester/cluster/oracle/%,\
                $(HOST_SRC))))
 

@@ -14,6 +14,10 @@ good=0 all=0
 
 while read -r design bug test seed; do
     buggy=$(tests/zoo/plant.py "$design" "$bug") && right=$(tests/zoo/plant.py "$design" none) || exit 2
+    if "$lab" test "$test" --seed "$seed" --impl "$buggy" --no-diagnosis >/dev/null; then
+        echo "$design $bug: $test passes at seed $seed; update failures.txt" >&2 && exit 2
+    fi
+
     rm -f "$scratch"/*.json
     cpu=$({ time "$lab" shrink "$test" --seed "$seed" --impl "$buggy" -j 1 --seconds 3600 \
         -o "$scratch/s.json" >/dev/null 2>&1; } 2>&1 | awk '{ print $1 + $2 }')

@@ -71,7 +71,7 @@ done
 cp -R "$root/course/labs/txn/solution" wrong
 cat "$root"/course/labs/txn/mutants/{right/locks-by-age,22-*}.patch | patch -s -p5 -d wrong
 shows 1 '^shrunk to [5-9] steps' shrink TestTxnDense --seed 161 --policy mixed --impl wrong --seconds 3600
-has 'the reply to .* Ask .* is delayed'
+has 'the reply to .* Ask (from .* )?is delayed'
 has 'server . restarts'
 
 # The command that checks a fix of such a rare failure must not pass without one.

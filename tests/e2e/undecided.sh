@@ -86,7 +86,7 @@ for brief in '' --brief; do
     until_shown 'fail +TestFailNoAgree2B' "$lab grade $brief --rubric long.json --report never.json -j 1 --impl $root/build/plain/mutants/raft/03-*.so"
     fact 'the status says so' $((status != 130))
     has '^The failures so far'
-    has '^  [a-z ]+ \(E[0-9]+\), in TestFailNoAgree2B'
+    has '^  a leader committed an entry [a-z ]+, in TestFailNoAgree2B'
     has 'next: .* replay TestFailNoAgree2B --seed 1 '
     has_no '^total|^part|Where the points'
 done

@@ -11,6 +11,7 @@
  *     uses.h         which parts of the lab a candidate may use
  *     plan.h         a run as steps; from lift.c or draft.h, to simplify.c
  *     choose.h       else a scenario like the test: transcribe.h, polish.h
+ *     senders.h      who sent what, for a rule that polishing adds
  *     condense.h     such a scenario of shardkv1, in the lab's words
  *     shard_search.h such a scenario from shard_draft.h and lessen.h
  *     rate.h         how often the result fails

@@ -76,7 +76,8 @@ for name in names:
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         json.dump(scenario_of(story), file)
         file.flush()
-        check(subprocess.run([sys.argv[1], "run", file.name], stdout=subprocess.DEVNULL).returncode == 0, name, "fails")
+        played = subprocess.run([sys.argv[1], "run", file.name], stdout=subprocess.PIPE, text=True)
+    check(played.returncode == 0 and re.search(r"^[1-9]\d* passed, 0 failed$", played.stdout, re.M), name, "has not passed")
 
 print(f"{sum(results)} passed, {results.count(False)} failed")
 sys.exit(not all(results))

@@ -10,6 +10,7 @@
 #include "tester/cluster/scenario/play.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/table.h"
 
 void plan_add(struct shrink_plan *plan, struct scenario_step step)
 {
@@ -88,4 +89,22 @@ static struct lab_test test_of(void *state, struct lab_run *run)
 struct subject plan_subject(struct shrink_plan *plan)
 {
     return (struct subject){plan, test_of};
+}
+
+void plan_renumber_clerks(struct shrink_plan *plan)
+{
+    int known = plan->head.first_groups != 0;
+    int places[LIKE_CLERKS_MAX] = {known}; /* from 1 */
+    for (size_t i = 0; i < plan->count; i++) {
+        struct scenario_step *step = &plan->steps[i];
+        if (step->caller < 0) {
+            int *place = &places[HOST_CLERK(step->caller)];
+            *place = *place ? *place : ++known;
+            step->caller = HOST_CLERK(*place - 1);
+        } else if (step_key(step->kind, "clerk")) {
+            int *place = &places[step->numbers[0]];
+            *place = *place ? *place : ++known;
+            step->numbers[0] = *place - 1;
+        }
+    }
 }

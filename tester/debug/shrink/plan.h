@@ -27,6 +27,10 @@ void plan_add(struct shrink_plan *plan, struct scenario_step step);
 /* plan: a struct shrink_plan, as ddmin.h passes it. */
 void plan_remove(void *plan, size_t from, size_t to);
 
+/* Number the clerks in the order of their first mention, which changes their
+ * ids and so the run. With first_groups, clerk 0 always exists. */
+void plan_renumber_clerks(struct shrink_plan *plan);
+
 /* Valid until the plan changes. */
 const struct scenario *plan_scenario(struct shrink_plan *plan);
 

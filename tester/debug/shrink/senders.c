@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "tester/cluster/harness/message_faults.h"
+
 static void move_to_front(struct senders *senders, const struct sender *sender)
 {
     struct sender *list = senders->list;
@@ -41,4 +43,41 @@ void senders_read(struct senders *senders, FILE *file)
         move_to_front(senders, &sender);
     }
     tape_close(tape);
+}
+
+size_t senders_first_order(FILE *file, size_t nth,
+                           uint8_t order[LIKE_SERVERS_MAX])
+{
+    enum { METHODS = 8, START_MS = 150 };
+    struct {
+        uint32_t name;
+        uint8_t order[LIKE_SERVERS_MAX];
+        size_t count;
+    } methods[METHODS] = {{0}};
+    size_t known = 0;
+    struct tape *tape = probed_tape(file);
+    for (const struct event *event;
+         tape && (event = tape_next(tape)) && event->at < START_MS * SIM_MS;) {
+        if (event->kind != EVENT_RPC || event->rpc->what != LABRPC_DELIVERED ||
+            (unsigned)event->rpc->from >= (unsigned)tape_head(tape)->servers ||
+            event->rpc->from >= LIKE_SERVERS_MAX) {
+            continue;
+        }
+        size_t i = 0;
+        while (i < known && methods[i].name != rule_name(event->rpc->method)) {
+            i++;
+        }
+        if (i < METHODS &&
+            !memchr(methods[i].order, event->rpc->from, methods[i].count)) {
+            known += i == known;
+            methods[i].name = rule_name(event->rpc->method);
+            methods[i].order[methods[i].count++] = (uint8_t)event->rpc->from;
+        }
+    }
+    tape_close(tape);
+    if (nth >= known) {
+        return 0;
+    }
+    memcpy(order, methods[known - 1 - nth].order, LIKE_SERVERS_MAX);
+    return methods[known - 1 - nth].count;
 }

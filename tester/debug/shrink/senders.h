@@ -3,6 +3,7 @@
 #ifndef TESTER_DEBUG_SHRINK_SENDERS_H
 #define TESTER_DEBUG_SHRINK_SENDERS_H
 
+#include "tester/cluster/scenario/scenario.h"
 #include "tester/debug/shrink/prober.h"
 
 enum { SENDERS_MAX = 128 };
@@ -22,5 +23,11 @@ struct senders {
  * comes first, and the earliest are dropped from a full list. If the tape is
  * NULL or unreadable, the list is empty. */
 void senders_read(struct senders *senders, FILE *file);
+
+/* Store the servers in the order in which they first sent a request, at the
+ * start of this run, and return how many they are. nth: 0 counts only the
+ * method that appeared last, 1 the one before, and so on. */
+size_t senders_first_order(FILE *file, size_t nth,
+                           uint8_t order[LIKE_SERVERS_MAX]);
 
 #endif

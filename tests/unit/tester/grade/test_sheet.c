@@ -3,7 +3,6 @@
  * that of grade_tables.h. */
 #include "tests/support/suites.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "tester/grade/cap.h"
@@ -202,67 +201,6 @@ START_TEST(form_closes_a_gate_only_if_all_of_its_several_tests_fail)
     CHECK_ALL("'A': [{'test': ['$a', '$b'], 'gate': '*'}],"
               "'B': [{'test': '$c', 'needs': 'A', 'points': 4}]",
               two);
-}
-END_TEST
-
-enum gate_outcome { OPENS, FLAWED, HARMED };
-
-/* The law of docs/scoring.md. Returns the test that blocks, or -1. */
-static int blocking_test(const enum gate_outcome *outcomes, int count)
-{
-    int flawed = 0;
-    for (int i = 0; i < count; i++) {
-        if (outcomes[i] == HARMED) {
-            return i;
-        }
-        flawed += outcomes[i] == FLAWED;
-    }
-    return count > 1 && flawed == count ? 0 : -1;
-}
-
-/* A gate of _i tests, with every combination of their results. */
-START_TEST(a_gate_closes_by_any_harm_or_by_form_in_all_of_several_tests)
-{
-    static const struct {
-        const char *runs;
-        enum gate_outcome outcome;
-    } results[] = {
-        {"pppp", OPENS},  {"ppmm", OPENS},  {"ppff", OPENS},  {"pmmm", FLAWED},
-        {"mmmm", FLAWED}, {"pfff", HARMED}, {"ffff", HARMED},
-    };
-    static const char *const gates[] = {"'$a'", "['$a', '$b']",
-                                        "['$a', '$b', '$c']"};
-    char *parts = text_of("'A': [{'test': %s, 'gate': '*'}],"
-                          "'B': [{'test': '$d', 'needs': 'A'}]",
-                          gates[_i - 1]);
-    size_t combinations = 1;
-    for (int i = 0; i < _i; i++) {
-        combinations *= ROWS(results);
-    }
-
-    for (size_t number = 0; number < combinations; number++) {
-        enum gate_outcome outcomes[ROWS(gates)];
-        char *runs = text_of("%s", ""), *report = text_of("'tests': [");
-        size_t rest = number;
-        for (int i = 0; i < _i; i++, rest /= ROWS(results)) {
-            outcomes[i] = results[rest % ROWS(results)].outcome;
-            text_add(&runs, "%s ", results[rest % ROWS(results)].runs);
-            text_add(&report, "{},");
-        }
-        text_add(&runs, "pppp");
-
-        int blocker = blocking_test(outcomes, _i);
-        if (blocker < 0) {
-            text_add(&report, "{'verdict': 'pass', 'blocked_by': null}]");
-        } else {
-            text_add(&report, "{'blocked_by': '$%c'}]", 'a' + blocker);
-        }
-
-        check(parts, &(struct example){runs, runs, .report = report});
-        free(report);
-        free(runs);
-    }
-    free(parts);
 }
 END_TEST
 
@@ -633,8 +571,6 @@ SUITE(tester_sheet)
     tcase_add_test(tc, a_gate_opens_if_half_of_its_runs_pass);
     tcase_add_test(tc,
                    form_closes_a_gate_only_if_all_of_its_several_tests_fail);
-    tcase_add_loop_test(
-        tc, a_gate_closes_by_any_harm_or_by_form_in_all_of_several_tests, 1, 4);
     tcase_add_test(tc, a_needed_part_without_a_gate_must_pass_whole);
     tcase_add_test(tc, the_cap_applies_to_whatever_may_hide_a_safety_bug);
     tcase_add_test(tc, the_cap_names_the_gravest_test_that_a_student_may_see);

@@ -26,7 +26,7 @@ void senders_read(struct senders *senders, FILE *file);
 
 /* Store the servers in the order in which they first sent a request, at the
  * start of this run, and return how many they are. nth: 0 counts only the
- * method that appeared last, 1 the one before, and so on. */
+ * method that appeared last, 1 the one before. The caller keeps the file. */
 size_t senders_first_order(FILE *file, size_t nth,
                            uint8_t order[LIKE_SERVERS_MAX]);
 

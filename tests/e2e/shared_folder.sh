@@ -73,6 +73,7 @@ holds 'the tests run from the sources' desktop raftlab/raftlab test "${terms[@]}
 # plays: starts the playground, and leaves its answer to one run in $scratch/answer.
 plays() (
     set -m
+    : >"$scratch/serving" # the job may open it late, and it holds the previous address
     desktop make -s -C raft play >"$scratch/serving" 2>&1 &
     group=$!
     trap 'kill -- -$group && wait' EXIT

@@ -124,7 +124,7 @@ static void act_compute(uint64_t tag, struct verdict *verdict)
 {
     volatile int *line = &verdict->line; /* a compiler may drop such loops */
     while (tag == 1) {
-        (*line)++;
+        *line ^= 1; /* a count would overflow on a fast machine */
     }
     pass(verdict);
 }

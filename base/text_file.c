@@ -246,25 +246,46 @@ static void explain(int problem, const char *name, const char *kind,
     }
 }
 
-char *text_file_read(const char *path, const char *kind, size_t limit_bytes,
-                     size_t *size, char *error, size_t error_bytes)
+static const char *name_of(const char *path)
+{
+    return strcmp(path, "-") == 0 ? "stdin" : path;
+}
+
+bool text_file_read_raw(const char *path, const char *kind, size_t limit_bytes,
+                        struct bytes *raw, char *error, size_t error_bytes)
 {
     bool is_stdin = strcmp(path, "-") == 0;
     FILE *file = is_stdin ? stdin : fopen(path, "re");
-    struct bytes raw = {NULL, 0};
-    int problem = file ? read_within(file, limit_bytes, &raw) : errno;
+    *raw = (struct bytes){NULL, 0};
+    int problem = file ? read_within(file, limit_bytes, raw) : errno;
     if (file && !is_stdin) {
         fclose(file);
     }
-    bool complete = problem == 0 && raw.data;
-    if (complete && encoding_of(raw).width == 1) {
+
+    if (problem == 0 && raw->data) {
+        return true;
+    }
+    free(raw->data);
+    *raw = (struct bytes){NULL, 0};
+    explain(problem, name_of(path), kind, limit_bytes, error, error_bytes);
+    return false;
+}
+
+char *text_file_read(const char *path, const char *kind, size_t limit_bytes,
+                     size_t *size, char *error, size_t error_bytes)
+{
+    struct bytes raw;
+    if (!text_file_read_raw(path, kind, limit_bytes, &raw, error,
+                            error_bytes)) {
+        return NULL;
+    }
+    if (encoding_of(raw).width == 1) {
         return normalized((char *)raw.data, raw.size, size); /* no copy */
     }
-    char *text = complete ? decoded(raw, size, malloc) : NULL;
+    char *text = decoded(raw, size, malloc);
     free(raw.data);
     if (!text) {
-        explain(complete ? ENOMEM : problem, is_stdin ? "stdin" : path, kind,
-                limit_bytes, error, error_bytes);
+        explain(ENOMEM, name_of(path), kind, limit_bytes, error, error_bytes);
     }
     return text;
 }

@@ -31,6 +31,11 @@ char *text_as_utf8(const char *text);
 char *text_file_read(const char *path, const char *kind, size_t limit_bytes,
                      size_t *size, char *error, size_t error_bytes);
 
+/* The same without decoding. The caller frees raw->data. False: error says why,
+ * and there is nothing to free. */
+bool text_file_read_raw(const char *path, const char *kind, size_t limit_bytes,
+                        struct bytes *raw, char *error, size_t error_bytes);
+
 /* Remove the spaces and tabs at the end of each line, in place. The text has
  * `size` bytes and a final zero. Returns the new size. */
 size_t text_trim_lines(char *text, size_t size);

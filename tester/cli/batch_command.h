@@ -12,7 +12,9 @@
  * command line says otherwise. Call one of these, once; the options then borrow
  * static memory. False: one line says why that cannot be done.
  *
- * New times replace only those of the same part. A --rubric that the folder has
+ * New times replace only those of the same part. New extensions and corrections
+ * add to the old ones, and a whole command also keeps the corrections of its
+ * --out. A --rubric that the folder has
  * kept becomes options->grade.kept_rubric, and replaces nothing else.
  *
  * A regrade gets the submissions as its first name. It is refused unless all of
@@ -22,6 +24,10 @@ bool batch_command_recall_regrade(const struct command *command,
                                   struct options *options);
 bool batch_command_recall_appeal(const struct command *command,
                                  struct options *options);
+
+/* Make --out if need be, and wait until no other batch writes there. This
+ * process then holds it until it ends. False: one line says why it cannot. */
+bool batch_command_hold(const char *out);
 
 /* Say which options were added, if any were. */
 void batch_command_print(void);

@@ -2,6 +2,7 @@
  * Layer: tester/cli. See cmd.h. */
 #include "tester/cli/cmd.h"
 #include "tester/cluster/harness/traits.h"
+#include "tester/grade/class/table_text.h"
 
 const struct option_row impl_option[] =
     OPT_LIST(OPT_TEXT("--impl", "PATH", impl,
@@ -193,21 +194,34 @@ static bool store_submitted(const struct option_row *row, const char *text,
     return true;
 }
 
-static bool store_extensions(const struct option_row *row, const char *text,
-                             struct options *options)
+static bool store_decisions(const struct option_row *row, const char *text,
+                            struct options *options)
 {
+    struct decision_files *files = (void *)((char *)options + row->field);
     if (text[0] == '\0') {
         complain("%s '': must not be empty", row->name);
         return false;
     }
-    if (options->grade.extensions_count == OPTIONS_EXTENSIONS_MAX) {
-        complain("%s may be given at most %d times; join some of the files",
-                 row->name, OPTIONS_EXTENSIONS_MAX);
+    if (files->count == OPTIONS_DECISIONS_MAX) {
+        complain("%s takes at most %d files; add the rows to one of those",
+                 row->name, OPTIONS_DECISIONS_MAX);
         return false;
     }
 
-    options->grade.extensions[options->grade.extensions_count++] = text;
+    files->at[files->count++] = text;
     return true;
+}
+
+static bool store_encoding(const struct option_row *row, const char *text,
+                           struct options *options)
+{
+    if (!table_text_knows(text)) {
+        complain("%s '%s': must be a name that 'iconv -l' lists, such as "
+                 "windows-1250 or macintosh",
+                 row->name, text);
+        return false;
+    }
+    return store_text(row, text, options);
 }
 
 const struct option_row records_options[] = OPT_LIST(
@@ -221,14 +235,18 @@ const struct option_row records_options[] = OPT_LIST(
              "the --out folder of the deadline before. Each test's first "
              "passing time, the extensions and the free late days carry over "
              "from the whole term, and so do corrections that name a part"),
-    OPT_CUSTOM("--extensions", "FILE", store_extensions,
+    OPT_CUSTOM("--extensions", "FILE", store_decisions,
                "a CSV file with the columns name, part, and days or until; "
                "repeat the option to apply several files",
-               .repeats = true),
-    OPT_TEXT(
-        "--corrections", "FILE", grade.corrections,
-        "a CSV file with the columns name, part, reason, and points, score or "
-        "accept"),
+               OPT_FIELD(grade.extensions), .repeats = true),
+    OPT_CUSTOM("--corrections", "FILE", store_decisions,
+               "a CSV file with the columns name, part, reason, and points, "
+               "score or accept; repeat the option to apply several files",
+               OPT_FIELD(grade.corrections), .repeats = true),
+    OPT_CUSTOM("--encoding", "NAME", store_encoding,
+               "the code page of those CSV files that are not Unicode, such as "
+               "windows-1250",
+               OPT_FIELD(grade.encoding)),
     OPT_TEXT("--zone", "ZONE", grade.zone,
              "the zone of times that have none, and of calendar days, such as "
              "America/New_York"),

@@ -85,26 +85,36 @@ json_t *earlier_report_with_hash(const char *out, const char *hash)
     return report ? report : find_report(text_of("%s/earlier", out), 2, hash);
 }
 
-bool earlier_keep_corrections(const char *out, struct bytes next)
+static bool is_beginning_of(struct bytes old, struct bytes next)
+{
+    return old.size <= next.size && memcmp(old.data, next.data, old.size) == 0;
+}
+
+bool earlier_replace_copy(const char *out, const char *name, const char *stem,
+                          struct bytes next)
 {
     struct bytes old;
-    char *path = text_of("%s/corrections.csv", out);
+    char *path = text_of("%s/%s", out, name), *kept = NULL;
     bool ok = true;
+
     if (file_read(path, SIZE_MAX, &old) && old.size > 0 &&
-        (old.size > next.size || memcmp(old.data, next.data, old.size) != 0)) {
-        for (unsigned number = 1; access(path, F_OK) == 0; number++) {
-            free(path);
-            path = text_of("%s/earlier/corrections-%u.csv", out, number);
+        !is_beginning_of(old, next)) {
+        for (unsigned number = 1; !kept || file_exists(out, kept); number++) {
+            free(kept);
+            kept = text_of("earlier/%s-%u.csv", stem, number);
         }
-        ok = file_write(out, path + strlen(out) + 1, old);
-        if (ok) {
-            remark(REMARK_INPUT, NULL,
-                   "--corrections replaces all corrections of the "
-                   "last batch, which are kept in %s",
-                   path);
-        }
+        ok = file_write(out, kept, old);
     }
+
+    ok = ok && file_write(out, name, next);
+    if (ok && kept) {
+        remark(REMARK_NOTE, NULL,
+               "%s has changed; its earlier rows are in %s/%s", path, out,
+               kept);
+    }
+
     bytes_free(&old);
+    free(kept);
     free(path);
     return ok;
 }

@@ -19,10 +19,11 @@ json_t *earlier_newest_report(const char *out, const char *name);
  * same way. */
 json_t *earlier_report_with_hash(const char *out, const char *hash);
 
-/* OUT/corrections.csv is about to get this content. Unless that only adds to
- * it, copy it to the first free OUT/earlier/corrections-NUMBER.csv, and say so.
- */
-bool earlier_keep_corrections(const char *out, struct bytes next);
+/* Write OUT/name, which is the copy of a table that the staff gave. Unless that
+ * only adds rows, first keep the old content as the first free
+ * OUT/earlier/STEM-NUMBER.csv, and say so. */
+bool earlier_replace_copy(const char *out, const char *name, const char *stem,
+                          struct bytes next);
 
 /* Move OUT/reports/NAME to OUT/removed/NAME, or back if it is there. */
 bool earlier_set_aside(const char *out, const char *name);

@@ -12,6 +12,7 @@ struct terms {
     struct options options;
     char *lab;            /* NULL: the options name none */
     struct rubric rubric; /* only the items that the names select */
+    struct rubric whole;  /* has nothing but its items before that selection */
     double more_work;     /* by how much the options may multiply it; >= 1 */
     bool by_roles;      /* no lab was named: the plug-in says which it is for */
     bool remembers;     /* the failure that it shows, as the last failure */

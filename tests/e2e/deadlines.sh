@@ -46,7 +46,9 @@ printf '%s\n' name,part,days ada,2B,3 >days.csv
 printf '%s\n' 'name,part,days,late days' ada,2B,1,0 >balance.csv
 gives 2B '50/0 50/0 30/0' --extensions days.csv --extensions balance.csv
 gives 2B '50/0 50/0 30/0'
-gives 2B '44/0 50/0 30/0' --extensions balance.csv
+gives 2B '50/0 50/0 30/0' --extensions balance.csv
+echo name,part,days >days.csv
+gives 2B '44/0 50/0 30/0' --extensions days.csv
 
 # Punctual students keep their free days, and a repair keeps its points.
 gives 2B '50/3 53/3 39/3' "${second[@]}" --previous 2A --submitted 2027-02-08T20:00Z

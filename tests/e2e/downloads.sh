@@ -93,8 +93,8 @@ put 'moodle/Team A_7_assignsubmission_file_raft.c'
 say sheet.csv 'Identifier;Full name;Group;Grade;Maximum Grade\nParticipant 5;Ada Ash;Team A;;2,50
 Participant 6;Bo Birch;Team A;;2,50\nParticipant 7;Cy Cedar;Team B;1,00;2,50\n'
 grades 0 '^Team A_7,graded,10,.*"Ada Ash; Bo Birch","5; 6",,,,[^|]*\|Cy Cedar,missing,' moodle --gradebook sheet.csv
-expect 0 '^Participant 6;Bo Birch;Team A;2,5;2,50' cat moodle.out/gradebook.csv
-has '^Participant 7;Cy Cedar;Team B;1,00;2,50'
+holds 'the file has only the new scores' diff <(tr -d '\r' <moodle.out/gradebook.csv) \
+    <(printf '%s\n' 'Identifier;Full name;Grade' 'Participant 5;Ada Ash;2,5' 'Participant 6;Bo Birch;2,5')
 holds 'each member gets the feedback' diff <(unzip -Z1 moodle.out/feedback.zip | grep txt) \
     <(printf '%s_assignsubmission_file_/feedback.txt\n' 'Ada Ash_5' 'Bo Birch_6')
 
@@ -112,13 +112,13 @@ grades 0 '^Cy Cedar_3,graded,7,[^|]*\|Red-Ada Ash_1,graded,9,.*"Ada Ash; Bo Birc
 has '^for the staff: Cy Cedar_3 lost points, and may have meant raft_final.c'
 say sheet.csv 'ID,Vollständiger Name,Bewertung\nTeilnehmer/in3,Cy Cedar,\n'
 grades 0 '^Cy Cedar_3,graded,10,' older --gradebook sheet.csv --column Bewertung
-expect 0 'Cy Cedar,10' cat older.out/gradebook.csv
+expect 0 '^Teilnehmer/in3,10' cat older.out/gradebook.csv
 
 # Namesakes, of whom only one has handed in.
 put 'twins/Ada Ash_2_assignsubmission_file_/raft.c'
 say sheet.csv 'Identifier,Full name,Grade\nParticipant 1,Ada Ash,\nParticipant 2,Ada Ash,\n'
 grades 0 '^Ada Ash_2,graded,10,.*\|Ada Ash,missing,' twins --gradebook sheet.csv
-holds 'the number decides' diff <(tr -d '\r' <twins.out/gradebook.csv) <(sed '$s/$/10/' sheet.csv)
+holds 'the number decides' diff <(tr -d '\r' <twins.out/gradebook.csv) <(sed '2d; $s/$/10/' sheet.csv)
 say fix.csv 'name,points,reason\nAda Ash,1,neat\n'
 shows 2 "fix.csv:2: 'Ada Ash' fits several people" batch twins --gradebook sheet.csv \
     --corrections fix.csv --rubric rubric.json --check
@@ -127,7 +127,8 @@ shows 2 "fix.csv:2: 'Ada Ash' fits several people" batch twins --gradebook sheet
 say fix.csv 'name,id,score,reason\nAda Ash,1,4,by mail\n'
 shows 2 "fix.csv:2: 'Ada Ash' has the id '1' here" batch twins --corrections fix.csv --rubric rubric.json --check
 say days.csv 'name,id,days\nAda Ash,1,9\nAda Ash,2,1\n'
-grades 0 '^Ada Ash_2,graded,9,' twins --extensions days.csv --submitted 2027-02-03T12:00Z
+shows 2 "in days.csv, nobody is known as 'Ada Ash'" batch twins --extensions days.csv --rubric rubric.json --check
+grades 0 '^Ada Ash_2,graded,9,' twins --extensions days.csv --submitted 2027-02-03T12:00Z --class sheet.csv
 say list.csv 'name,id\nAda Ash,71\nBo Birch,72\n'
 put 'twins/Bo Birch_3_assignsubmission_file_/raft.c'
 grades 0 '^Ada Ash_2,graded,10,[^|]*\|Bo Birch_3,graded,[^|]*$' twins --class list.csv
@@ -195,8 +196,9 @@ say later.out/gradebook.csv 'name,Grade\nBo Birch,\n'
 grades 0 '^submission_6,' later
 shows 2 'holds gradebook.csv, which' batch later --rubric rubric.json --out later.out --gradebook sheet.csv
 grades 0 '^submission_6,' later --gradebook later.out/gradebook.csv
-grades 0 '^submission_6,' later
 expect 0 '^Bo Birch,8' cat later.out/gradebook.csv
+grades 0 '^submission_6,' later
+expect 0 '^Bo Birch,$' cat later.out/gradebook-export.csv
 
 say fix.csv 'name,points,reason\nAda Ash,1,neat\n'
 shows 0 "the rows for 'Ada Ash' do not apply.* this one is raft$" \
@@ -216,7 +218,7 @@ export CC=none # from here on, nothing may be compiled again
 while IFS= read -r text; do
     say times.csv "$text"
     grades 0 '^zoë,graded,9,.*,2027-02-02T14:00:00Z,,,$' plain --submitted times.csv \
-        --zone America/New_York --dates mdy || echo "#   $text"
+        --zone America/New_York --dates mdy --encoding windows-1252 || echo "#   $text"
 done <<'END'
 zoë,2027-02-02T09:00:00-05:00
 Wer;Wann\nzoë;2027-02-02 14:00 UTC\n
@@ -231,9 +233,9 @@ grades 0 '^zoë,graded,10,' plain --submitted '2a=2027-02-01 12:00Z' --submitted
 say times.csv 'name,2A\nzoë,2027-02-03 09:00Z\nbo,2027-02-03 09:00Z\ncy,2027-02-03 09:00Z'
 grades 0 '^zoë,graded,8,' plain --submitted times.csv
 has "nobody is known as 'bo', 'cy'$"
-say days.csv 'name,which part,days\nzoë,2A,1\n'
+say days.csv 'name,advisor,days\nzoë,Dr. Oak,1\n'
 grades 0 '^zoë,graded,9,' plain --submitted times.csv --extensions days.csv
-has "the column 'which part' is ignored"
+has "the column 'advisor' is ignored"
 say metadata.json '{"created_at": "2027-02-04T14:22:32.3-08:00", "assignment": {"due_date":
     "2027-02-01T20:59:00-08:00"}, "users": [{}, {"assignment": {"due_date": "2027-02-03T20:59:00-08:00"}}]}'
 grades 0 '^zoë,graded,9,' plain --submitted metadata.json
@@ -251,6 +253,17 @@ done <<'END'
 --submitted|name,part,time\nzoë,2E,2027-02-02 09:00Z|bad.csv:2: the rubric has no part '2E'
 --submitted|bo,2027-02-02 09:00Z|has no line for 'zoë'
 --submitted|PK\3\4\0\0\0\xff\xfe|is not a text file
+--submitted|name,time\rzo\xeb,on time|bad.csv:2: the row 'zo.,on time' is not UTF-8; .*--encoding
+--submitted|z\0o\0e\0,\0|bad.csv:1: .* UTF-16 without its mark
+--submitted|\xff\xfez\0\0\xd8|is not a text file in UTF-16
+--extensions|name,which part,days\nzoë,2A,1|bad.csv:1: the column 'which part' names parts
+--corrections|name,parts,score,reason\nzoë,2A,1,late|bad.csv:1: the column 'parts' names parts
+--corrections|name,score,reason\nzoë,10.5,by mail|bad.csv:2: the score 10.5 of 'zoë' is above the 10 points
+--gradebook|Student,ID,Section,Lab 2 (8)\nzoë,1,A,|lacks "Points Possible"
+--gradebook|Identifier,Full name,Grade,Last modified (grade)\nParticipant 1,zoë,,-|lacks "Maximum Grade"
+--gradebook|Username,Lab 2 [Total Pts: 1.000 Score]\nzoë,|bad.csv:1: the maximum '1.000' must be
+--gradebook|Username,Lab 2 [Total Pts: 1 000 Score]\nzoë,|bad.csv:1: the maximum '1 000' must be
+--gradebook|Username,Lab 2 [Total Pts: 1'000 Score]\nzoë,|bad.csv:1: the maximum '1'000' must be
 --extensions|zoë,3|needs a row of headings
 --extensions|name,days\nzoë,soon|bad.csv:2: 'soon' must be a number of days
 --extensions|name,days\n,3|bad.csv:2: this row names nobody
@@ -261,6 +274,10 @@ done <<'END'
 --gradebook|ID,Student,Lab 2 (8)\n,Points Possible,"1,000.00"|bad.csv:2: the maximum '1,000.00' must be
 --gradebook|1,2,3|has no row of headings
 END
+say bad.csv 'name\nzoë\nJos\xe9\n'
+refuses 'bad.csv:3: .* although other parts of the file are' --class bad.csv --encoding windows-1252
+refuses "encoding 'polish': must be" --encoding polish
+refuses "encoding 'ascii//IGNORE': must be" --encoding ascii//IGNORE
 refuses "zone 'Mars/Olympus': must be" --zone Mars/Olympus
 truncate -s 3G bad.csv
 refuses 'bad.csv: .*16 MiB' --submitted bad.csv

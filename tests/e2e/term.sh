@@ -77,6 +77,8 @@ terms=(--course staff --zone America/New_York)
 first=(batch canvas.zip 2A "${terms[@]}" --gradebook canvas.csv --submitted late.csv)
 shows 2 "with --column: 'Quiz \(7\)', 'Lab 2A \(8\)'$" "${first[@]}" --out 2A
 first+=(--column 'Lab 2A')
+shows 2 'late.csv:2: .* is not UTF-8' "${first[@]}" --out 2A
+first+=(--encoding windows-1252)
 shows 2 'late.csv:5: .* add --dates dmy or' "${first[@]}" --out 2A
 first+=(--dates dmy)
 shows 2 ': --out . holds corrections.csv, which no batch has written' "${first[@]}" --out .
@@ -85,7 +87,7 @@ has '^canvas.zip is a download from Canvas, with 37 submissions'
 has '^for the staff: xyliaxia_124 has no score: it has no .c file'
 has '^handed in nothing: Rowan, Ray; Teak, Tia$'
 has '^for the staff: hazelhal_108 does not compile: raft.c:[0-9:]+ error'
-has 'cells are unchanged: (Koa, Kim|Teak, Tia) \(EX\); (Koa, Kim|Teak, Tia) \(EX\)$'
+has 'they are left out: (Koa, Kim|Teak, Tia) \(EX\); (Koa, Kim|Teak, Tia) \(EX\)$'
 has 'scaled from 10 to 100 points'
 has '\([0-9]+ (s|min) left\)'
 holds 'an excuse needs no upload' grep -q 'Teak, Tia.*excused in the grade book' 2A/grades.csv
@@ -162,8 +164,7 @@ shows 2 'slip was graded with --course staff; add that option' batch moodle.zip 
 printf '%s\n' name,points,reason 'Bo Birch,1,a bonus' >bonus.csv
 shows 2 'the last batch in slip had --extensions extensions.csv, and this one does not' \
     batch moodle.zip 2A 2B "${terms[@]}" "${records[@]:0:${#records[@]}-2}" --corrections bonus.csv --out slip
-has 'replaces all corrections of the last batch, which are kept in slip/earlier/corrections-1.csv'
-holds 'the replaced corrections are kept' cmp corrections.csv slip/earlier/corrections-1.csv
+holds 'both files of corrections apply' grep -qzE 'corrected: copied a helper.*corrected: a bonus' slip/grades.csv
 unset CC
 
 # ---- Appeals ----

@@ -43,7 +43,11 @@ static void try_table(struct bytes content)
     int fd = memfd_create("table", 0);
     char *path = text_of("/proc/self/fd/%d", fd);
     LAB_ASSERT(write(fd, content.data, content.size) == (ssize_t)content.size);
-    if (table_read(&table, path, "name")) {
+    struct table_file file = {.path = path,
+                              .encoding = content.size % 2 ? "CP1250" : NULL,
+                              .is_old = content.size % 3 == 0,
+                              .is_skimmed = content.size % 5 == 0};
+    if (table_read(&table, file, "name")) {
         for (size_t row = 0; row < table.count; row++) {
             double number;
             char *cell = table_cell(&table, row, 0);

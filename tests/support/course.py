@@ -134,13 +134,18 @@ def moodle(folder):
 
 
 def check_book(exported, filled, column, table_column, scale):
-    """The scores are those of the table, and no other cell has changed."""
-    wanted = read_csv(exported)
-    at = wanted[0].index(column)
-    for row, student in zip(wanted[-len(students()):], students()):
+    """The file has the table's scores, and besides them only what the platform needs."""
+    headings, *rows = read_csv(exported)
+    needed = (["Student", "ID", "SIS User ID", "Section", column] if "Section" in headings
+              else ["Identifier", "Full name", column, "Last modified (grade)"])
+
+    wanted = [needed]
+    for row, student in zip(rows[-len(students()):], students()):
         score = student[int(table_column)]
-        row[at] = {"-": "", "EX": "EX"}[score] if score in "-EX" else f"{round(float(score) * float(scale), 2):g}"
-        row[:2] = ["'" + cell if cell.startswith("=") else cell for cell in row[:2]]
+        if score not in ("-", "EX"):
+            cells = {**dict(zip(headings, row)), column: f"{round(float(score) * float(scale), 2):g}"}
+            wanted.append(["'" * cells[name].startswith("=") + cells[name] for name in needed])
+
     wrong = [(a, b) for a, b in zip(wanted, read_csv(filled), strict=True) if a != b]
     assert not wrong, "\n".join(f"wanted {a}\n   got {b}" for a, b in wrong)
 

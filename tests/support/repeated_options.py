@@ -14,8 +14,8 @@ import sys
 NO_FILES = {"N", "K", "S", "A,B,...", "FORMAT", "HEX", "HOW", "KINDS", "LAB", "LIST", "MIB", "NAME", "NAMES",
             "ORDER", "POLICY", "STEPS", "TIME", "TOPICS", "VALUE", "WHICH", "ZONE",
             "LINKS@WHEN", "RATE@WHEN", "TIME@WHEN", "TIMES@WHEN", "WHAT@WHEN", "WHO:TIME@WHEN", "WHO@WHEN"}
-# The stages deadlines and hunt check that both files take effect.
-BOTH_APPLY = {"--submitted", "--extensions", "--known"}
+# The stages deadlines, decisions and hunt check that both files take effect.
+BOTH_APPLY = {"--submitted", "--extensions", "--corrections", "--known"}
 OUTSIDE_MAKE = {name: value for name, value in os.environ.items() if name != "MAKELEVEL"}
 
 

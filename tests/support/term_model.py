@@ -64,9 +64,9 @@ def batch(out, *words):
     """Returns each person's score in the grade book, and their free days."""
     run = subprocess.run([PROGRAM, "batch", "--out", out, *words], capture_output=True, text=True, check=False)
     assert run.returncode == 0, (words, run.stdout, run.stderr)
-    grades = read_table(f"{out}/grades.csv")
-    return {name: (float(row["Lab"] or 0), int(grades[name]["late_days_left"] or 0))
-            for name, row in read_table(f"{out}/gradebook.csv").items()}
+    book = read_table(f"{out}/gradebook.csv")
+    return {name: (float(book[name]["Lab"]) if name in book else 0, int(row["late_days_left"] or 0))
+            for name, row in read_table(f"{out}/grades.csv").items()}
 
 
 def earned(name, k):

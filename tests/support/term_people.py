@@ -223,8 +223,11 @@ class Staff:
         people = [person for members, _ in self.term.deadlines[k].teams for person in members]
         days = {number.removeprefix("upload"): int(row["late_days_left"] or 0)
                 for row in read_rows(f"{PARTS[k]}/grades.csv") for number in row["id"].split("; ")}
-        return {person: (float(row["Lab"]) if row["Lab"] else None, days[str(self.numbers[k][person])])
-                for person, row in zip(people, read_rows(f"{PARTS[k]}/gradebook.csv"), strict=True)}
+        heading = {"moodle": "Identifier", "canvas": "ID", "folders": "email"}[self.platform]
+        scores = {row[heading]: float(row["Lab"]) for row in read_rows(f"{PARTS[k]}/gradebook.csv")}
+        keys = [row[heading] for row in read_rows(f"book{k}.csv")]
+        return {person: (scores.get(key), days[str(self.numbers[k][person])])
+                for person, key in zip(people, keys, strict=True)}
 
     def books(self):
         return [self.book(k) for k in range(len(PARTS))]

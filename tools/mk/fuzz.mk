@@ -71,11 +71,11 @@ build/fuzz/fuzz_submission: \
 build/fuzz/fuzz_submission: FUZZ_LIBS := -ljansson -lsodium -lseccomp
 
 build/fuzz/fuzz_class: $(call fuzzed,sim/image/mangled.c) \
-    $(call fuzzed,$(patsubst %,tester/%.c,grade/class/layouts grade/class/table run/intake/names run/intake/outline \
+    $(call fuzzed,$(patsubst %,tester/%.c,grade/class/layouts grade/class/table grade/class/table_text run/intake/names run/intake/outline \
         run/intake/opt_out run/cage/sources))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
-build/fuzz/fuzz_term: $(call fuzzed,$(patsubst %,tester/grade/class/%.c,term_file people ids matching table))
+build/fuzz/fuzz_term: $(call fuzzed,$(patsubst %,tester/grade/class/%.c,term_file people ids matching table table_text))
 build/fuzz/fuzz_term: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_submission build/fuzz/fuzz_course build/fuzz/fuzz_description: build/fuzz/o/build/gen/labs.o

@@ -7,8 +7,12 @@
 #include "base/bytes.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/matching.h"
+#include "tester/grade/class/mentions.h"
+#include "tester/grade/class/same_ids.h"
 #include "tester/run/intake/submission.h"
 #include "tester/util/text.h"
+
+#define HEADINGS_OF_TEAMS "team teamname group groupname"
 
 struct row {
     json_t *identity; /* NULL: it is no person's */
@@ -90,11 +94,9 @@ static const char *first_of(const struct row *row, const char *list)
 /* Moodle and Canvas name a team's submission after the team. The number beside
  * that name need not be a member's, so it must not be matched. */
 static void read_row(struct roster *roster, const struct table *table,
-                     size_t number, struct row *row)
+                     const bool *other, size_t number, struct row *row)
 {
-    int team = table_column(table, "team teamname group groupname");
-    bool other[TABLE_COLUMNS_MAX] = {false};
-    other[team >= 0 ? team : TABLE_COLUMNS_MAX - 1] = true;
+    int team = table_column(table, HEADINGS_OF_TEAMS);
     char *cell = table_cell(table, number, (size_t)team);
     row->team = matching_folded(cell);
     row->identity = class_list_is_maximum(table, number) ||
@@ -112,19 +114,23 @@ static void read_row(struct roster *roster, const struct table *table,
 }
 
 /* In a platform's own export the number decides, because names repeat. */
+static bool is_native(const struct roster *roster, const struct table *table)
+{
+    return roster->layout != LAYOUT_PLAIN &&
+           class_list_origin(table) == roster->layout;
+}
+
 static bool match_rows(const struct roster *roster, const struct table *table,
                        struct row *rows)
 {
-    bool is_native = roster->layout != LAYOUT_PLAIN &&
-                     class_list_origin(table) == roster->layout;
     struct mention *mentions = lab_xcalloc(table->count + 1, sizeof(*mentions));
     for (size_t i = 0; i < table->count; i++) {
         mentions[i] = (struct mention){
             i, rows[i].identity,
             matching_find_number(roster, first_of(&rows[i], "ids"))};
     }
-    bool ok =
-        is_native || matching_find_all(roster, table, mentions, table->count);
+    bool ok = is_native(roster, table) ||
+              mentions_match(roster, table, mentions, table->count);
     for (size_t i = 0; i < table->count; i++) {
         int person = mentions[i].match.person;
         rows[i].match = mentions[i].match;
@@ -312,12 +318,29 @@ static void join_copies(struct roster *roster, const struct table *table,
     json_decref(firsts);
 }
 
-bool class_list_merge(struct roster *roster, const struct table *table,
-                      bool is_book)
+/* Mark the columns that identify nobody, even if their numbers happen to. */
+static void mark_others(const struct table *table, int scores, bool *other)
 {
+    int team = table_column(table, HEADINGS_OF_TEAMS);
+    for (size_t k = 0; k < table->columns; k++) {
+        char *heading = table_cell(table, table->first - 1, k);
+        other[k] = (int)k == team || (int)k == scores ||
+                   class_list_is_assignment(heading);
+        free(heading);
+    }
+}
+
+bool class_list_merge(struct roster *roster, struct table *table, int scores)
+{
+    bool other[TABLE_COLUMNS_MAX] = {false}, is_book = scores >= 0;
+    mark_others(table, scores, other);
+    if (!is_native(roster, table)) {
+        same_ids_find(roster, table, other);
+    }
+
     struct row *rows = lab_xcalloc(table->count + 1, sizeof(*rows));
     for (size_t i = table->first; i < table->count; i++) {
-        read_row(roster, table, i, &rows[i]);
+        read_row(roster, table, other, i, &rows[i]);
     }
     bool ok =
         match_rows(roster, table, rows) && settle_matches(roster, table, rows);

@@ -7,10 +7,10 @@
 #include "tester/grade/class/table.h"
 
 /* Find or add the person of each row, and give the members of a team its
- * submission. With is_book, people remember their row. False: a line says what
+ * submission. `scores` is the column for them if this is a grade book, in which
+ * people then remember their row; otherwise it is -1. False: a line says what
  * is wrong. */
-bool class_list_merge(struct roster *roster, const struct table *table,
-                      bool is_book);
+bool class_list_merge(struct roster *roster, struct table *table, int scores);
 
 /* The platform that exported this table, or LAYOUT_PLAIN. */
 enum layout class_list_origin(const struct table *table);

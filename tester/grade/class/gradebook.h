@@ -1,4 +1,5 @@
-/* gradebook.h - fills in the grade book that a platform has exported.
+/* gradebook.h - reads the grade book that a platform has exported, and
+ * collects the scores for it. gradebook_file.h writes them.
  * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
  * that return false have printed why. */
 #ifndef TESTER_GRADE_CLASS_GRADEBOOK_H
@@ -6,20 +7,23 @@
 
 #include "tester/grade/class/roster.h"
 #include "tester/grade/class/table.h"
+#include "tester/run/setup/options.h"
 
 struct gradebook {
     struct table table; /* its path is NULL if there is no grade book */
     size_t column;      /* for the scores */
     double maximum;     /* of that column; 0: unknown */
     bool has_decimal_comma;
+    char **scores;   /* for each row, the text of its new score, or NULL */
     size_t replaced; /* scores that were there before, and differ */
     char *excused;   /* the people whose cells stay as they are; or NULL */
 };
 
-/* column: the heading that the user named, or NULL. title: the rubric's. Free
- * the table and `excused` in any case. */
-bool gradebook_read(struct gradebook *book, const char *path,
-                    const char *column, const char *title);
+/* Read --gradebook, and find --column or else the one with the rubric's title.
+ * Free the book in any case. */
+bool gradebook_read(struct gradebook *book, const struct options *options,
+                    const char *title);
+void gradebook_free(struct gradebook *book);
 
 /* Does the book excuse this person? If so, it adds them to `excused`. */
 bool gradebook_note_excuse(struct gradebook *book, const struct person *person);
@@ -27,8 +31,5 @@ bool gradebook_note_excuse(struct gradebook *book, const struct person *person);
 /* Enter a score, scaled to the column's maximum, in the row of a person. */
 void gradebook_enter(struct gradebook *book, const struct person *person,
                      double score, double max_score);
-
-bool gradebook_write(struct gradebook *book, const char *folder,
-                     const char *name);
 
 #endif

@@ -285,7 +285,9 @@ static bool read_book(struct import *import)
 
     char *path = text_of("%s/gradebook.csv", import->folder);
     struct table book;
-    bool ok = table_read(&book, path, HEADINGS_OF_PEOPLE);
+    bool ok =
+        table_read(&book, (struct table_file){.path = path, .is_old = true},
+                   HEADINGS_OF_PEOPLE);
     import->book = json_object();
     for (size_t row = book.first; ok && row < book.count; row++) {
         json_t *identity = matching_identity(&book, row, NULL);
@@ -362,7 +364,7 @@ static void add_terms(const struct import *import)
     free(path);
 }
 
-json_t *import_deadline(const char *grades, const char *folder,
+json_t *import_deadline(struct table_file grades, const char *folder,
                         struct time_hints hints)
 {
     struct import import = {.folder = folder,
@@ -382,7 +384,7 @@ json_t *import_deadline(const char *grades, const char *folder,
     if (ok && !matching_is_grades(&import.table)) {
         complain("%s is not the grades.csv of a batch; regrade that folder to "
                  "restore it",
-                 grades);
+                 grades.path);
         ok = false;
     }
     ok = ok && read_book(&import) && read_rows(&import);

@@ -6,11 +6,12 @@
 
 #include <jansson.h>
 
+#include "tester/grade/class/table_text.h"
 #include "tester/util/timestamp.h"
 
 /* `folder` is that of the batch, or NULL if its grades.csv has been copied out
  * of it. The caller owns the result. NULL: a line says what is wrong. */
-json_t *import_deadline(const char *grades, const char *folder,
+json_t *import_deadline(struct table_file grades, const char *folder,
                         struct time_hints hints);
 
 #endif

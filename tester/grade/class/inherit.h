@@ -10,7 +10,8 @@
 #include "tester/grade/class/ledger.h"
 #include "tester/grade/class/term.h"
 
-/* Let the staff's tables name a person as an earlier deadline did. */
+/* Let the staff's tables name a person as an earlier deadline did. Those whom
+ * the class lacks become the ledger's `others`. */
 void inherit_aliases(const struct ledger *ledger, struct term *term);
 
 /* While those are read: the grades in this file supply the times of a part, or

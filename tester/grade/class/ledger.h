@@ -1,17 +1,22 @@
-/* ledger.h - reads the staff's tables of times, extensions and corrections into
- * the standings of a roster.
- * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
- * that return false have printed why. The columns: docs/deadlines.md. */
+/* ledger.h - reads the staff's tables of times and extensions into the
+ * standings of a roster. corrections.h reads the third kind. Layer:
+ * tester/grade/class. Not thread-safe; blocks on the disk. Functions that
+ * return false have printed why. The columns: docs/deadlines.md. */
 #ifndef TESTER_GRADE_CLASS_LEDGER_H
 #define TESTER_GRADE_CLASS_LEDGER_H
 
 #include "tester/grade/class/roster.h"
 #include "tester/run/rubric/rubric.h"
+#include "tester/run/setup/options.h"
 #include "tester/util/timestamp.h"
 
 struct ledger {
     struct roster *roster;
-    const struct rubric *rubric;
+    /* People whom other files name, and whom the roster may lack because they
+     * have handed in nothing. */
+    struct roster *others;
+    const struct options *options;
+    const struct rubric *rubric, *whole; /* as in struct terms */
     struct time_hints hints;
     bool is_whole_class; /* so a row that fits nobody is worth a word */
     time_t deadline;     /* see ledger_deadline() */
@@ -20,8 +25,9 @@ struct ledger {
 /* part: the one that the whole file is about, or "". */
 bool ledger_read_times(const struct ledger *ledger, const char *path,
                        const char *part);
+
+/* In a whole class, a row that fits nobody is an error. */
 bool ledger_read_extensions(const struct ledger *ledger, const char *path);
-bool ledger_read_corrections(const struct ledger *ledger, const char *path);
 
 /* Add to a set, which is an object, the parts that a table of times names in
  * its own cells or headings. Only the rubric's documents are used. */

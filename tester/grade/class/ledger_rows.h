@@ -1,5 +1,5 @@
 /* ledger_rows.h - goes through the rows of one of the staff's tables, and finds
- * the people that they mean. For ledger.c.
+ * the people that they mean. For ledger.c and corrections.c.
  * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
  * that return false have printed why. */
 #ifndef TESTER_GRADE_CLASS_LEDGER_ROWS_H
@@ -17,9 +17,10 @@ struct reading {
     bool other[TABLE_COLUMNS_MAX]; /* columns that cannot name a person */
     const char
         *time_parts[TABLE_COLUMNS_MAX]; /* NULL: the column has no time */
-    json_t *given;   /* values so far, by person and by submission */
-    char *strangers; /* rows that fit nobody */
-    bool is_grant;   /* each row should change something for somebody */
+    json_t *given;     /* values so far, by person and by submission */
+    json_t *collected; /* a borrowed list, for the use of read_row */
+    char *strangers;   /* rows that fit nobody */
+    bool is_grant;     /* each row should change something for somebody */
     size_t row;
     int person;
     bool names_submission; /* rather than one of its people */
@@ -30,8 +31,21 @@ struct reading {
 struct reading *reading_begin(const struct ledger *ledger, const char *path,
                               const char *headings);
 
+/* The same for a file of which only the headings and the parts are wanted. */
+struct reading *reading_skim(const struct ledger *ledger, const char *path,
+                             const char *headings);
+
+/* Mark the column that has one of these headings as one that names nobody.
+ * Returns 1 if the table has it, and otherwise 0. */
+int reading_use_column(struct reading *r, const char *headings);
+
 /* Call read_row for each person of each row that says something. */
 bool reading_rows(struct reading *r, bool (*read_row)(struct reading *));
+
+/* After that: has each row fitted somebody, or is only a part of the class
+ * known?
+ */
+bool reading_knows_all(const struct reading *r);
 
 /* Warn of rows that fit nobody, free the reading, and return ok. */
 bool reading_end(struct reading *r, bool ok);

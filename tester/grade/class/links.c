@@ -14,8 +14,7 @@ static const char *const options_of[] = {[LINK_PREVIOUS] = "--previous",
                                          [LINK_PART] = "--submitted",
                                          [LINK_DAYS] = "--extensions"};
 
-/* The value of a recorded pair if it is for this option; otherwise NULL. */
-static const char *value_of(const json_t *pair, const char *option)
+const char *links_value_of(const json_t *pair, const char *option)
 {
     const char *name = json_string_value(json_array_get(pair, 0));
     return name && strcmp(name, option) == 0
@@ -28,7 +27,7 @@ const char *links_option(const json_t *command, const char *name)
     const char *last = NULL;
     const json_t *pair;
     for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
-        last = value_of(pair, name) ? value_of(pair, name) : last;
+        last = links_value_of(pair, name) ? links_value_of(pair, name) : last;
     }
     return last;
 }
@@ -48,8 +47,8 @@ json_t *links_command_of(const struct options *options)
     for (int i = 0; i < options->grade.submitted_count; i++) {
         add_pair(pairs, LINK_PART, options->grade.submitted[i]);
     }
-    for (int i = 0; i < options->grade.extensions_count; i++) {
-        add_pair(pairs, LINK_DAYS, options->grade.extensions[i]);
+    for (int i = 0; i < options->grade.extensions.count; i++) {
+        add_pair(pairs, LINK_DAYS, options->grade.extensions.at[i]);
     }
     return json_pack("{s:o}", "options", pairs);
 }
@@ -61,11 +60,9 @@ static char *locate(const json_t *command, const char *folder, const char *path)
         return realpath(path, NULL);
     }
 
-    struct places places = moves_places(command, folder, path);
-    char *real = realpath(places.moved, NULL);
-    real = real ? real : realpath(places.old, NULL);
-    free(places.moved);
-    free(places.old);
+    char *found = moves_find(command, folder, path);
+    char *real = realpath(found, NULL);
+    free(found);
     return real;
 }
 
@@ -147,7 +144,7 @@ struct links links_of(const json_t *command, const char *folder)
     const json_t *pair;
     for (enum link_kind kind = LINK_PART; kind <= LINK_DAYS; kind++) {
         for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
-            const char *value = value_of(pair, options_of[kind]);
+            const char *value = links_value_of(pair, options_of[kind]);
             if (value) {
                 add_link(&links, command, folder, kind, value);
             }
@@ -170,7 +167,7 @@ bool links_grant_only_balances(const json_t *command, const char *folder)
     size_t files = 0, balances = 0;
     const json_t *pair;
     for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
-        files += value_of(pair, options_of[LINK_DAYS]) != NULL;
+        files += links_value_of(pair, options_of[LINK_DAYS]) != NULL;
     }
 
     struct links links = links_of(command, folder);

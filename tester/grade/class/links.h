@@ -43,6 +43,9 @@ void links_free(struct links *links);
  * for the caller to free; else NULL. */
 char *links_folder_of(const char *grades);
 
+/* The value of a recorded pair, borrowed, if it is for this option; or NULL. */
+const char *links_value_of(const json_t *pair, const char *option);
+
 /* The last value that an option has, or NULL; borrowed. */
 const char *links_option(const json_t *command, const char *name);
 

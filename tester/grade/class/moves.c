@@ -58,6 +58,18 @@ struct places moves_places(const json_t *command, const char *folder,
     return (struct places){old, moved};
 }
 
+char *moves_find(const json_t *command, const char *folder, const char *path)
+{
+    struct places places = moves_places(command, folder, path);
+    bool has_stayed =
+        access(places.moved, F_OK) != 0 && access(places.old, F_OK) == 0;
+    char *found = moves_label(has_stayed ? places.old : places.moved);
+
+    free(places.moved);
+    free(places.old);
+    return found;
+}
+
 char *moves_label(const char *real)
 {
     char *here = getcwd(NULL, 0);

@@ -15,6 +15,11 @@ struct places {
 struct places moves_places(const json_t *command, const char *folder,
                            const char *path);
 
+/* The one of these two places that has the file, or else the second, as seen
+ * from the current folder. After a whole term has been copied, that is the
+ * copy's file. The caller frees it. */
+char *moves_find(const json_t *command, const char *folder, const char *path);
+
 /* The rest of a path that lies in this folder, from its slash on; or NULL. */
 const char *moves_below(const char *path, const char *folder);
 

@@ -2,22 +2,25 @@
  * Layer: tester/grade/class. See out_folder.h. */
 #include "tester/grade/class/out_folder.h"
 
+#include <errno.h>
 #include <fnmatch.h>
 #include <glob.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "tester/grade/class/links.h"
+#include "tester/grade/class/moves.h"
+#include "tester/grade/earlier.h"
 #include "tester/grade/remarks.h"
 #include "tester/util/files.h"
+#include "tester/util/seal.h"
 #include "tester/util/text.h"
 
 /* A JSON object with a member for each name that a batch may replace, and for
- * each option of given_options(); with the whole "command"; and with the
- * results of the last batch that "finished". */
+ * each option of given_options(); with the whole "command"; with the results of
+ * the last batch that "finished"; and since 0.10 with the "hash" of the "book"
+ * that it may replace. */
 #define CLAIM ".batch.json"
-
-#define BOOK        "gradebook.csv"
-#define CORRECTIONS "corrections.csv"
 
 static const struct output {
     const char *name;
@@ -26,7 +29,7 @@ static const struct output {
 } outputs[] = {
     {"grades.csv", true, true},   {"index.html", true, true},
     {"feedback.zip", true, true}, {"lecture.html", true, false},
-    {BOOK, true, true},           {CORRECTIONS, false, true},
+    {OUT_BOOK, true, true},       {OUT_CORRECTIONS, false, true},
     {"reports", false, true},     {"earlier", false, true},
     {"removed", false, true},     {"programs", false, true},
     {"rubrics", false, true},     {"stories.html", true, false},
@@ -94,10 +97,42 @@ static json_t *read_claim(const char *out)
     return claim;
 }
 
+/* It is empty if there is no book. */
+static struct digest hash_of_book(const char *out)
+{
+    struct bytes content;
+    char *path = text_of("%s/" OUT_BOOK, out);
+    struct digest hash = file_read(path, SIZE_MAX, &content)
+                             ? digest_of(content)
+                             : (struct digest){""};
+    bytes_free(&content);
+    free(path);
+    return hash;
+}
+
+static bool names_book(const json_t *claim, const char *out)
+{
+    const char *hash = member_text(json_object_get(claim, "book"), "hash");
+    return hash[0] != '\0' && strcmp(hash, hash_of_book(out).hex) == 0;
+}
+
+bool out_folder_wrote_book(const char *out)
+{
+    json_t *claim = read_claim(out);
+    bool did = names_book(claim, out);
+    json_decref(claim);
+    return did;
+}
+
 static json_t *claimed_names(const char *out)
 {
     json_t *names = read_claim(out);
     if (json_is_object(names)) {
+        /* Staff may put a new export in the place of the batch's own file. */
+        if (json_object_get(names, "book")) {
+            json_object_set_new(names, OUT_BOOK,
+                                json_boolean(names_book(names, out)));
+        }
         return names;
     }
     json_decref(names);
@@ -110,24 +145,37 @@ static json_t *claimed_names(const char *out)
     /* Version 0.1 wrote none of these three. */
     if (!is_in_out(out, "feedback.zip", NULL) &&
         !is_in_out(out, "programs", NULL)) {
-        json_object_del(names, BOOK);
+        json_object_del(names, OUT_BOOK);
     }
     return names;
 }
 
-/* These two files are written back with the content that was read. */
+bool out_folder_has_corrections(const char *out)
+{
+    json_t *claimed = claimed_names(out);
+    bool has = member_flag(claimed, OUT_CORRECTIONS) &&
+               is_in_out(out, OUT_CORRECTIONS, NULL);
+    json_decref(claimed);
+    return has;
+}
+
+/* The batch keeps the content of these two files before it replaces them. */
 static bool is_own_input(const struct options *options, const char *name)
 {
-    const char *path = strcmp(name, BOOK) == 0 ? options->grade.gradebook
-                       : strcmp(name, CORRECTIONS) == 0
-                           ? options->grade.corrections
-                           : NULL;
-    return path && is_in_out(options->grade.out, name, path);
+    const char *out = options->grade.out, *book = options->grade.gradebook;
+    const struct decision_files *corrections = &options->grade.corrections;
+
+    bool is = strcmp(name, OUT_BOOK) == 0 && book && is_in_out(out, name, book);
+    for (int i = 0; i < corrections->count; i++) {
+        is |= strcmp(name, OUT_CORRECTIONS) == 0 &&
+              is_in_out(out, name, corrections->at[i]);
+    }
+    return is;
 }
 
 static bool will_write(const struct options *options, const char *name)
 {
-    return strcmp(name, BOOK) != 0 || options->grade.gradebook;
+    return strcmp(name, OUT_BOOK) != 0 || options->grade.gradebook;
 }
 
 /* Otherwise a second batch would read what the first one has written. */
@@ -148,18 +196,21 @@ static bool inputs_survive(const struct options *options)
 {
     const char *out = options->grade.out;
     bool ok = survives(out, "--class", options->grade.class_list) &&
-              survives(out, "--corrections", options->grade.corrections) &&
-              (is_own_input(options, BOOK) ||
+              (is_own_input(options, OUT_BOOK) ||
                survives(out, "--gradebook", options->grade.gradebook));
-    for (int i = 0; ok && i < options->grade.extensions_count; i++) {
-        ok = survives(out, "--extensions", options->grade.extensions[i]);
+    for (int i = 0; ok && i < options->grade.corrections.count; i++) {
+        ok = survives(out, "--corrections", options->grade.corrections.at[i]);
+    }
+    for (int i = 0; ok && i < options->grade.extensions.count; i++) {
+        ok = survives(out, "--extensions", options->grade.extensions.at[i]);
     }
     for (int i = 0; ok && i < options->grade.submitted_count; i++) {
         const char *given = options->grade.submitted[i];
         const char *equals = strchr(given, '=');
         /* Moodle's worksheet is also the list of times. */
         const char *path = equals ? equals + 1 : given;
-        ok = (is_own_input(options, BOOK) && is_in_out(out, BOOK, path)) ||
+        ok = (is_own_input(options, OUT_BOOK) &&
+              is_in_out(out, OUT_BOOK, path)) ||
              survives(out, "--submitted", path);
     }
     return ok;
@@ -174,7 +225,6 @@ static json_t *given_options(const struct options *options)
         {"--rubric", options->grade.rubric},
         {"--seal", options->grade.key},
         {"--submitted", has_times ? options->grade.submitted[0] : NULL},
-        {"--extensions", options->grade.extensions[0]},
         {"--previous", options->grade.previous},
         {"--zone", options->grade.zone},
         {"--class", options->grade.class_list},
@@ -187,6 +237,38 @@ static json_t *given_options(const struct options *options)
         }
     }
     return given;
+}
+
+static void remark_on_omission(const char *out, const char *option,
+                               const char *value)
+{
+    remark(REMARK_INPUT, NULL,
+           "the last batch in %s had %s %s, and this one does not; repeat the "
+           "option if it should still apply, or use --again",
+           out, option, value);
+}
+
+/* A whole command is the way to drop a file of extensions. */
+static void remark_on_omitted_extensions(const struct options *options)
+{
+    const char *out = options->grade.out;
+    const struct decision_files *given = &options->grade.extensions;
+    json_t *pair, *command = out_folder_command(out);
+
+    for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
+        const char *value = links_value_of(pair, "--extensions");
+        char *path = value ? moves_find(command, out, value) : NULL;
+        bool is_omitted = path != NULL;
+        for (int k = 0; is_omitted && k < given->count; k++) {
+            is_omitted = !file_is_same(path, given->at[k]);
+        }
+
+        if (is_omitted) {
+            remark_on_omission(out, "--extensions", value);
+        }
+        free(path);
+    }
+    json_decref(command);
 }
 
 /* Scripts of earlier releases may leave options out, so most get a warning. */
@@ -205,17 +287,17 @@ static bool forgets_no_course(const struct options *options, json_t *before)
     {
         bool is_replaced =
             (strcmp(name, "--rubric") == 0 && options->grade.course) ||
-            strcmp(name, "--course") == 0;
+            strcmp(name, "--course") == 0 || strcmp(name, "--extensions") == 0;
         if (json_is_string(value) && !json_object_get(now, name) &&
             !is_replaced) {
-            remark(REMARK_INPUT, NULL,
-                   "the last batch in %s had %s %s, and this one "
-                   "does not; repeat the option if it should still apply, or "
-                   "use --again",
-                   out, name, json_string_value(value));
+            remark_on_omission(out, name, json_string_value(value));
         }
     }
     json_decref(now);
+
+    if (!options->grade.batch || !file_is_same(options->grade.batch, out)) {
+        remark_on_omitted_extensions(options);
+    }
     return true;
 }
 
@@ -234,9 +316,12 @@ bool out_folder_is_usable(const struct options *options)
         }
     }
     if (foreign) {
-        complain("--out %s holds %s, which no batch has written; name another "
-                 "folder",
-                 out, foreign);
+        complain("--out %s holds %s, which no batch has written; %s", out,
+                 foreign,
+                 !is_new && strcmp(foreign, OUT_BOOK) == 0
+                     ? "move that file away, or name it with --gradebook if it "
+                       "is a new export"
+                     : "name another folder");
     }
     bool usable = !foreign && inputs_survive(options) &&
                   forgets_no_course(options, claimed);
@@ -245,27 +330,60 @@ bool out_folder_is_usable(const struct options *options)
     return usable;
 }
 
+static bool holds_export(const struct options *options)
+{
+    return is_own_input(options, OUT_BOOK) &&
+           !out_folder_wrote_book(options->grade.out);
+}
+
+static bool copy_export(const char *out)
+{
+    struct bytes export;
+    char *path = text_of("%s/" OUT_BOOK, out);
+    bool ok = file_read(path, SIZE_MAX, &export);
+    if (!ok) {
+        complain("cannot copy %s: %s", path, strerror(errno));
+    }
+
+    ok =
+        ok && earlier_replace_copy(out, OUT_EXPORT, "gradebook-export", export);
+    if (ok) {
+        remark(REMARK_NOTE, NULL, "the export %s is kept as %s/" OUT_EXPORT,
+               path, out);
+    }
+
+    bytes_free(&export);
+    free(path);
+    return ok;
+}
+
 bool out_folder_claim(const struct options *options, json_t *command,
                       json_t *results)
 {
     const char *out = options->grade.out;
     json_t *before = claimed_names(out), *now = given_options(options);
+    bool written = true;
+    if (holds_export(options)) {
+        written = copy_export(out);
+        json_object_set_new(before, OUT_BOOK, json_true());
+    }
+
     for (const struct output *at = outputs; at->name; at++) {
-        /* The user's own book must outlive a batch without --gradebook. */
-        bool is_users = at->is_result && is_own_input(options, at->name) &&
-                        !member_flag(before, at->name);
-        json_object_set_new(
-            now, at->name,
-            json_boolean(will_write(options, at->name) && !is_users));
+        json_object_set_new(now, at->name,
+                            json_boolean(will_write(options, at->name)));
     }
     json_object_set_new(now, "command", command);
     json_object_set_new(now, "finished", results);
 
+    /* An interruption may leave the old book, which must then still be ours. */
+    struct digest book =
+        member_flag(before, OUT_BOOK) ? hash_of_book(out) : (struct digest){""};
+    json_object_set_new(now, "book", json_pack("{s:s}", "hash", book.hex));
+
     /* If the disk is full, the last batch stays whole. */
-    bool written = file_format(out, CLAIM, text_write_json, now);
+    written = written && file_format(out, CLAIM, text_write_json, now);
     for (const struct output *at = outputs; written && at->name; at++) {
-        if (at->is_result && member_flag(before, at->name) &&
-            !is_own_input(options, at->name)) {
+        if (at->is_result && member_flag(before, at->name)) {
             folder_clear(out, at->name);
         }
     }
@@ -282,7 +400,8 @@ bool out_folder_keep_command(const char *folder, json_t *command)
     return written;
 }
 
-bool out_folder_finish(const char *out, json_t *results)
+/* The value is borrowed. */
+static bool amend_claim(const char *out, const char *member, json_t *value)
 {
     json_t *claim = read_claim(out);
     if (!json_is_object(claim)) {
@@ -293,10 +412,24 @@ bool out_folder_finish(const char *out, json_t *results)
         return false;
     }
 
-    json_object_set(claim, "finished", results);
+    json_object_set(claim, member, value);
     bool written = file_format(out, CLAIM, text_write_json, claim);
     json_decref(claim);
     return written;
+}
+
+bool out_folder_write_book(const char *out, struct bytes content)
+{
+    json_t *book = json_pack("{s:s}", "hash", digest_of(content).hex);
+    bool written =
+        amend_claim(out, "book", book) && file_write(out, OUT_BOOK, content);
+    json_decref(book);
+    return written;
+}
+
+bool out_folder_finish(const char *out, json_t *results)
+{
+    return amend_claim(out, "finished", results);
 }
 
 json_t *out_folder_results(const char *out)

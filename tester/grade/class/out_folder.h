@@ -6,21 +6,38 @@
 
 #include <jansson.h>
 
+#include "base/bytes.h"
 #include "tester/run/setup/options.h"
+
+/* The file for import, the copy of an export that lay in its place, and the
+ * copy of the first file of corrections. */
+#define OUT_BOOK        "gradebook.csv"
+#define OUT_EXPORT      "gradebook-export.csv"
+#define OUT_CORRECTIONS "corrections.csv"
 
 /* May a batch with these options write into --out? It writes nothing, and
  * warns of options that the previous batch had and this one lacks. */
 bool out_folder_is_usable(const struct options *options);
 
 /* After that, and before anything else is written there, record which of its
- * names are the batch's, and remove the outputs of the previous batch. It
- * takes over `command`, the record of its input (cli/batch_command.c), and
- * `results`, which are those of the last batch that finished (results.h). */
+ * names are the batch's, and remove the outputs of the previous batch. An
+ * export at OUT_BOOK is first copied to OUT_EXPORT. It takes over `command`,
+ * the record of its input (cli/batch_command.c), and `results`, which are those
+ * of the last batch that finished (results.h). */
 bool out_folder_claim(const struct options *options, json_t *command,
                       json_t *results);
 
 /* Record only the command, in a folder that is no batch's. It is taken over. */
 bool out_folder_keep_command(const char *folder, json_t *command);
+
+/* Write OUT_BOOK, and record its content as the batch's own. */
+bool out_folder_write_book(const char *out, struct bytes content);
+
+/* Is OUT_BOOK there, as that function has left it? Nothing is printed. */
+bool out_folder_wrote_book(const char *out);
+
+/* Is OUT_CORRECTIONS there, in the folder of a batch? Nothing is printed. */
+bool out_folder_has_corrections(const char *out);
 
 /* At the end of that batch, replace those results. The new ones are borrowed.
  */

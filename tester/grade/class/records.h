@@ -10,6 +10,7 @@
 
 struct records {
     struct roster roster;
+    struct roster others; /* others.h */
     struct gradebook book;
     struct term term; /* once the standings have been filled in */
 };

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "tester/grade/class/out_folder.h"
 #include "tester/grade/compiler_remarks.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
@@ -192,7 +193,7 @@ static void review_gradebook(const struct gradebook *book, double max_score,
 {
     char *column =
         table_cell(&book->table, book->table.first - 1, book->column);
-    char *text = text_of("%s/gradebook.csv has the scores in the column '%s'",
+    char *text = text_of("%s/" OUT_BOOK " has the scores in the column '%s'",
                          out, column);
     if (book->maximum > 0 && book->maximum != max_score) {
         text_add(&text, ", scaled from %.9g to %.9g points", max_score,
@@ -208,8 +209,8 @@ static void review_gradebook(const struct gradebook *book, double max_score,
 
     if (book->excused) {
         remark(REMARK_NOTE, NULL,
-               "the grade book excuses these people, so their cells are "
-               "unchanged: %s",
+               "the grade book excuses these people, so they are "
+               "left out: %s",
                book->excused);
     }
 }

@@ -4,74 +4,18 @@
 
 #include <ctype.h>
 #include <fnmatch.h>
-#include <iconv.h>
 #include <math.h>
 #include <string.h>
-#include <sys/stat.h>
 #ifdef RAFTLAB_CSV
 #include <csv.h>
 #endif
 
-#include "base/text.h"
-#include "base/text_file.h"
+#include "base/bytes.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
 enum { TITLE_ROWS_MAX = 10 };
-
-/* ---- Text ---------------------------------------------------------------*/
-
-/* Excel's plain "CSV" has this encoding in Western countries. */
-static char *from_windows_1252(char *text)
-{
-    size_t left = strlen(text), room = 3 * left;
-    char *converted = lab_xcalloc(room + 1, 1), *to = converted;
-    iconv_t converter = iconv_open("UTF-8", "WINDOWS-1252");
-    bool opened = (intptr_t)converter != -1;
-    if (!opened || iconv(converter, &text, &left, &to, &room) == (size_t)-1) {
-        free(converted);
-        converted = NULL;
-    }
-    if (opened) {
-        iconv_close(converter);
-    }
-    return converted;
-}
-
-static bool begins_with_mark(const char *path)
-{
-    struct stat about;
-    bool regular = stat(path, &about) == 0 && S_ISREG(about.st_mode);
-    FILE *file = regular ? fopen(path, "re") : NULL;
-    int first = file ? fgetc(file) : 0;
-    if (file) {
-        fclose(file);
-    }
-    return first == 0xef || first >= 0xfe;
-}
-
-static char *read_text(const char *path)
-{
-    char error[1024];
-    size_t size;
-    char *text = text_file_read(path, "a CSV file", (size_t)TABLE_MIB_MAX << 20,
-                                &size, error, sizeof(error));
-    if (!text) {
-        complain("%s", error);
-        return NULL;
-    }
-    char *converted = size != strlen(text)           ? NULL
-                      : is_utf8(bytes_of_text(text)) ? lab_xstrdup(text)
-                                                     : from_windows_1252(text);
-    if (!converted) {
-        complain("%s is not a text file; in a spreadsheet, save it as \"CSV "
-                 "UTF-8\"",
-                 path);
-    }
-    free(text);
-    return converted;
-}
 
 /* ---- Parsing ------------------------------------------------------------*/
 
@@ -262,13 +206,14 @@ static json_t *headings_of(const struct table *table, size_t row)
     return headings;
 }
 
-bool table_read(struct table *table, const char *path, const char *headings)
+bool table_read(struct table *table, struct table_file file,
+                const char *headings)
 {
-    *table = (struct table){.path = path,
+    *table = (struct table){.path = lab_xstrdup(file.path),
                             .rows = json_array(),
                             .lines = json_array(),
-                            .marked = begins_with_mark(path)};
-    char *text = read_text(path);
+                            .is_old = file.is_old};
+    char *text = table_text(file, &table->marked);
     bool read = text && parse_table(table, text, headings);
     free(text);
     for (size_t row = 0;
@@ -287,9 +232,11 @@ bool table_read(struct table *table, const char *path, const char *headings)
 
 void table_free(struct table *table)
 {
+    free(table->path);
     json_decref(table->rows);
     json_decref(table->lines);
     json_decref(table->headings);
+    json_decref(table->same_ids);
     *table = (struct table){.path = NULL};
 }
 
@@ -375,23 +322,4 @@ bool table_number(const char *cell, double *number)
     return whole + fraction > 0 && fabs(*number) < 1e6 &&
            (has_exponent ||
             (*end == '\0' && !(digits[whole] == ',' && fraction == 3)));
-}
-
-void table_write(const struct table *table, FILE *to)
-{
-    const char special[] = {'"', '\n', table->delimiter, '\0'};
-    fputs(table->marked ? "\xef\xbb\xbf" : "", to);
-    for (size_t row = 0; row < table->count; row++) {
-        const json_t *cells = json_array_get(table->rows, row);
-        for (size_t k = 0; k < json_array_size(cells); k++) {
-            const char *cell = json_string_value(json_array_get(cells, k));
-            const char *quote = strpbrk(cell, special) ? "\"" : "";
-            fprintf(to, "%.*s%s", k > 0, &table->delimiter, quote);
-            for (; *cell != '\0'; cell++) {
-                fprintf(to, "%s%c", *cell == '"' ? "\"" : "", *cell);
-            }
-            fputs(quote, to);
-        }
-        fputs("\r\n", to);
-    }
 }

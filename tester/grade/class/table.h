@@ -7,27 +7,28 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-enum {
-    TABLE_MIB_MAX = 16,
-    TABLE_CELLS_MAX = 2000000,
-    TABLE_COLUMNS_MAX = 4096
-};
+#include "tester/grade/class/table_text.h"
+
+enum { TABLE_CELLS_MAX = 2000000, TABLE_COLUMNS_MAX = 4096 };
 
 struct table {
-    const char *path; /* borrowed */
-    json_t *rows;     /* lists of strings in UTF-8, exactly as in the file */
-    json_t *lines;    /* for each row, the line on which it begins */
+    char *path;
+    json_t *rows;  /* lists of strings in UTF-8, exactly as in the file */
+    json_t *lines; /* for each row, the line on which it begins */
     size_t count, columns;
     size_t first;     /* the first row after the headings, if there are any */
     json_t *headings; /* their lower-case letters and digits; or NULL */
+    json_t *same_ids; /* for each column, a kind or null: same_ids.h; or NULL */
     char delimiter;
+    bool is_old; /* see struct table_file */
     bool marked; /* it began with a byte order mark */
 };
 
-/* Read a file with commas, semicolons or tabs, in UTF-8, UTF-16 or
- * Windows-1252. The first row that has one of the words in `headings` holds the
- * headings, and the rows above it are a title. Free the table in any case. */
-bool table_read(struct table *table, const char *path, const char *headings);
+/* Read a file with commas, semicolons or tabs. The first row that has one of
+ * the words in `headings` holds the headings, and the rows above it are a
+ * title. Free the table in any case. */
+bool table_read(struct table *table, struct table_file file,
+                const char *headings);
 void table_free(struct table *table);
 
 /* A cell without the blanks around it; "" if there is none. The caller frees
@@ -54,8 +55,5 @@ bool table_complain(const struct table *table, size_t row, const char *format,
 
 /* Read a number such as "+2", "1.5", "1,5" or "1.5E+01", below a million. */
 bool table_number(const char *cell, double *number);
-
-/* Write all rows with the file's own delimiter. Errors stay in the stream. */
-void table_write(const struct table *table, FILE *to);
 
 #endif

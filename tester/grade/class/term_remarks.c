@@ -49,7 +49,7 @@ static void review_batches(const struct review *review,
     remark(REMARK_NOTE, NULL, "this batch inherits from %s", labels);
     free(labels);
 
-    if (unrecorded && options->grade.extensions_count == 0) {
+    if (unrecorded && options->grade.extensions.count == 0) {
         remark(REMARK_NOT_CARRIED, NULL,
                "the release that graded %s did not record extensions; pass "
                "--extensions %s once more",
@@ -202,7 +202,7 @@ static void review_corrections(const struct review *review,
 
         remark(
             REMARK_NOT_CARRIED, person->student->name,
-            "a correction in %s/corrections.csv names no part, so it does "
+            "a correction in the batch %s names no part, so it does "
             "not apply here; if it should, give --corrections a row with its "
             "part and the same reason%s%s",
             label_of(review, step->number), reason[0] ? ": " : "", reason);

@@ -19,7 +19,7 @@ enum {
     OPTIONS_TIME_LIMIT_S_MAX = 86400,
     OPTIONS_MEMORY_MIB_MAX = 1 << 24,
     OPTIONS_DEPTH_MAX = 16,
-    OPTIONS_EXTENSIONS_MAX = 16,
+    OPTIONS_DECISIONS_MAX = 64,
     OPTIONS_SUBMITTED_MAX = 16,
     OPTIONS_KNOWN_MAX = 16,
     OPTIONS_STATES_MAX = 100000000,
@@ -27,6 +27,12 @@ enum {
 };
 
 struct code_ran; /* code_ran.h */
+
+/* Files of extensions or of corrections, all of which apply. */
+struct decision_files {
+    const char *at[OPTIONS_DECISIONS_MAX];
+    int count;
+};
 
 struct options {
     const char *program; /* argv[0], for commands that we print */
@@ -113,9 +119,11 @@ struct options {
         const char *lab, *rubric, *course, *out, *key, *public_key;
         const char *submitted[OPTIONS_SUBMITTED_MAX]; /* [PART=]TIME or FILE */
         int submitted_count;
-        const char *extensions[OPTIONS_EXTENSIONS_MAX];
-        int extensions_count;
-        const char *corrections, *class_list, *gradebook;
+        struct decision_files extensions, corrections;
+        const char *class_list, *gradebook;
+        const char *encoding; /* of the CSV files that are not Unicode */
+        /* Those that a batch recorded before 0.10. It ends with NULL. */
+        const char *const *old_tables;
         const char *previous; /* the folder of the batch before this one */
         const char *column, *zone, *dates;
         const char *batch; /* appeal: the folder whose options apply */

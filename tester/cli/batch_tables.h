@@ -1,0 +1,38 @@
+/* batch_tables.h - what the record of a batch says about its CSV files, besides
+ * their names.
+ * Layer: tester/cli. Not thread-safe; blocks on the disk. Functions that return
+ * false have printed why. The options borrow static memory afterwards.
+ *
+ * `record` is the command of the last batch (batch_command.c), or NULL. */
+#ifndef TESTER_CLI_BATCH_TABLES_H
+#define TESTER_CLI_BATCH_TABLES_H
+
+#include <jansson.h>
+
+#include "tester/run/setup/options.h"
+
+/* This file comes from the record. Add it to options->grade.old_tables if a
+ * release before 0.10 has recorded it, and it is not known to have changed. */
+void batch_tables_recall(const json_t *record, const char *path,
+                         struct options *options);
+
+enum kept_corrections {
+    KEPT_FOR_APPEAL,  /* take the copies that are there */
+    KEPT_FOR_BATCH,   /* also refuse a copy that differs from its original */
+    KEPT_FOR_REGRADE, /* also refuse one that is gone */
+};
+
+/* Add the copies of corrections in the batch's folder to those of the command
+ * line. A file that is named again takes the place of its copy. Call it once.
+ */
+bool batch_tables_take_corrections(const json_t *record, const char *folder,
+                                   enum kept_corrections use,
+                                   struct options *options);
+
+/* After that, add the "correction_files" and "old_tables" to a new record. */
+void batch_tables_record(json_t *record);
+
+/* Write those copies into the folder. */
+bool batch_tables_keep_corrections(const char *out);
+
+#endif

@@ -1,0 +1,180 @@
+/* gradebook_file.c - the file that brings a batch's scores to a platform.
+ * Layer: tester/grade/class. See gradebook_file.h. */
+#include "tester/grade/class/gradebook_file.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+#include "tester/grade/class/class_list.h"
+#include "tester/grade/class/matching.h"
+#include "tester/grade/class/same_ids.h"
+#include "tester/util/append.h"
+#include "tester/util/text.h"
+
+/* ---- The columns --------------------------------------------------------*/
+
+struct column {
+    int number;          /* in the export; -1: it is empty */
+    const char *heading; /* NULL: that of the export */
+};
+
+struct columns {
+    struct column *at;
+    size_t count;
+};
+
+static bool has_heading(const struct table *table, size_t column,
+                        const char *pattern)
+{
+    char *heading = table_cell(table, table->first - 1, column);
+    bool has = fnmatch(pattern, heading, 0) == 0;
+    free(heading);
+    return has;
+}
+
+/* Canvas finds these by their places, and rejects a file without "Section"
+ * (lib/gradebook_importer.rb of canvas-lms). The staff may have moved them. */
+static struct columns canvas_columns(const struct gradebook *book)
+{
+    static const char *const order[] = {
+        "student",   "lastname",   "firstname",     "id",
+        "sisuserid", "sisloginid", "integrationid", "rootaccount"};
+    const struct table *table = &book->table;
+    struct columns columns = {NULL, 0};
+
+    for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
+        int number = table_column(table, order[i]);
+        if (number >= 0) {
+            *APPEND_TO(columns.at, columns.count) =
+                (struct column){number, NULL};
+        }
+    }
+
+    *APPEND_TO(columns.at, columns.count) =
+        (struct column){table_column(table, "section"), "Section"};
+    *APPEND_TO(columns.at, columns.count) =
+        (struct column){(int)book->column, NULL};
+    return columns;
+}
+
+/* Moodle needs "Last modified (grade)" (importgradeslib.php of its offline
+ * feedback). Other languages keep the parenthesis, as they do for the time of
+ * the submission, which Moodle does not import. */
+static bool moodle_requires(const struct table *table, size_t column)
+{
+    int english = table_column(table, "lastmodifiedgrade");
+    return english >= 0 ? column == (size_t)english
+                        : has_heading(table, column, "*(*)") ||
+                              has_heading(table, column, "*（*）");
+}
+
+/* Blackboard needs only "Username". The other two words are Brightspace's. */
+static struct columns other_columns(const struct gradebook *book)
+{
+    const struct table *table = &book->table;
+    bool is_moodle = class_list_origin(table) == LAYOUT_MOODLE;
+    struct columns columns = {NULL, 0};
+
+    for (size_t k = 0; k < table->columns; k++) {
+        char *first = table_cell(table, table->first, k);
+        if (k == book->column || same_ids_kind(table, k) ||
+            table_column_is(table, k,
+                            HEADINGS_OF_PEOPLE
+                            " orgdefinedid endoflineindicator") ||
+            (is_moodle &&
+             (matching_is_participant(first) || moodle_requires(table, k)))) {
+            *APPEND_TO(columns.at, columns.count) =
+                (struct column){(int)k, NULL};
+        }
+        free(first);
+    }
+    return columns;
+}
+
+/* ---- The text -----------------------------------------------------------*/
+
+struct writer {
+    const struct gradebook *book;
+    struct columns columns;
+    bool quotes_all;
+    FILE *to;
+};
+
+/* Students choose their names, and a spreadsheet would execute a formula there.
+ * No platform imports a name. */
+static bool needs_apostrophe(const struct table *table, size_t column,
+                             const char *cell)
+{
+    const char *start = cell + strspn(cell, " \t\n");
+    return table_column_is(table, column,
+                           HEADINGS_OF_NAMES " firstname lastname surname") &&
+           strspn(start, "=+-@") > 0 && start[1] != '\0';
+}
+
+static void write_cell(const struct writer *writer, size_t column,
+                       const char *cell)
+{
+    const struct table *table = &writer->book->table;
+    const char special[] = {'"', '\n', table->delimiter, '\0'};
+    const char *quote =
+        writer->quotes_all || strpbrk(cell, special) ? "\"" : "";
+
+    fprintf(writer->to, "%s%s", quote,
+            needs_apostrophe(table, column, cell) ? "'" : "");
+    for (; *cell != '\0'; cell++) {
+        fprintf(writer->to, "%s%c", *cell == '"' ? "\"" : "", *cell);
+    }
+    fputs(quote, writer->to);
+}
+
+/* Without a score, this is the row of headings. */
+static void write_row(const struct writer *writer, size_t row,
+                      const char *score)
+{
+    const struct table *table = &writer->book->table;
+    const json_t *cells = json_array_get(table->rows, row);
+
+    for (size_t i = 0; i < writer->columns.count; i++) {
+        const struct column *column = &writer->columns.at[i];
+        size_t number = (size_t)column->number;
+        const char *cell = json_string_value(json_array_get(cells, number));
+        if (score && number == writer->book->column) {
+            cell = score;
+        } else if (!score && column->heading) {
+            cell = column->heading;
+        }
+
+        fprintf(writer->to, "%.*s", i > 0, &table->delimiter);
+        write_cell(writer, number, cell ? cell : "");
+    }
+    fputs("\r\n", writer->to);
+}
+
+struct bytes gradebook_file(const struct gradebook *book)
+{
+    const struct table *table = &book->table;
+    char *text = NULL;
+    size_t size = 0;
+    struct writer writer = {
+        .book = book,
+        .columns = class_list_origin(table) == LAYOUT_CANVAS &&
+                           table_column(table, "student lastname") >= 0
+                       ? canvas_columns(book)
+                       : other_columns(book),
+        /* Blackboard's manual asks for that, unless tabs separate the cells. */
+        .quotes_all = table->delimiter != '\t' &&
+                      has_heading(table, book->column, "*|[0-9]*"),
+        .to = text_stream(&text, &size)};
+
+    fputs(table->marked ? "\xef\xbb\xbf" : "", writer.to);
+    write_row(&writer, table->first - 1, NULL);
+    for (size_t row = table->first; row < table->count; row++) {
+        if (book->scores[row]) {
+            write_row(&writer, row, book->scores[row]);
+        }
+    }
+
+    fclose(writer.to);
+    free(writer.columns.at);
+    return bytes_of(text, size);
+}

@@ -1,0 +1,87 @@
+#!/usr/bin/env bash
+# group: tools
+# guards: grades
+# sanitized: yes
+# covers: tester/grade/class tester/cli/batch_* tester/cli/cmd_batch.c tests/support/decisions.py
+# needs: stored-samples
+#
+# No correction or extension is dropped, or counted twice (docs/deadlines.md).
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+root=$PWD
+
+tally "$root/tests/support/decisions.py" "$lab" 1 2
+
+thorough || facts_exit
+tally "$root/tests/support/decisions.py" "$lab" 3 "$(exhaustive && echo 100 || echo 10)"
+
+# ---- An extension for somebody without an upload reaches the next deadline ----
+
+mkdir -p "$scratch"/{a,b,c} && cd "$scratch" || exit 2
+"$root/tests/stages/cut.sh" raft 2C | tee {a,b,c}/ada.c {a,c}/bo.c >/dev/null
+cat >rubric.json <<'END'
+{"seeds": 1, "late_penalty": 0.1, "points": 10, "parts": [
+    {"name": "2A", "deadline": "2027-02-01T12:00:00Z", "tests": [{"test": "TestInitialElection2A"}]},
+    {"name": "2B", "deadline": "2027-02-02T12:00:00Z", "tests": [{"test": "TestBasicAgree2B"}]},
+    {"name": "2C", "deadline": "2027-02-03T12:00:00Z", "tests": [{"test": "TestPersist12C"}]}]}
+END
+printf '%s\n' name,part,days bo,2B,1 >days.csv
+second=(batch b 2A 2B --rubric rubric.json --extensions days.csv --out 2B)
+
+shows 0 '' batch a 2A --rubric rubric.json --submitted 2027-02-01T11:00Z --out 2A
+rejects "in days.csv, nobody is known as 'bo'" "${second[@]}" --submitted 2027-02-02T11:00Z
+printf '%s\n' name,submitted ada,2027-02-02T11:00Z bo,- >times.csv
+shows 0 '^handed in nothing: bo$' "${second[@]}" --submitted times.csv
+shows 0 '^handed in nothing: bo$' "${second[@]}" --submitted 2027-02-02T11:00Z --previous 2A
+shows 0 '' batch c --rubric rubric.json --submitted 2027-02-03T11:00Z --previous 2B --out 2C
+json_has 2C/reports/bo/report.json '.score == 30'
+
+# ---- A score is checked against its part, even before that part is graded ----
+
+printf '%s\n' name,part,score,reason ada,2C,11,agreed >early.csv
+shows 2 'early.csv:2: .* above the 10 points of part 2C' batch --again 2A --corrections early.csv
+sed -i s/11/10/ early.csv
+shows 0 'names part 2C' batch --again 2A --corrections early.csv
+
+# ---- Two regrades that wait for the folder keep each other's decisions ----
+
+exec 9<2C && flock 9
+for name in ada bo; do
+    printf '%s\n' name,points,reason "$name,-1,style" >$name.csv
+    "$lab" batch --again 2C --corrections $name.csv >$name.log 2>&1 9<&- &
+    eventually grep -q 'waiting for another' $name.log
+done
+exec 9<&- && wait
+holds 'both corrections apply' is_true_of_list 'map(.score) == [29, 29]' 2C/reports/{ada,bo}/report.json
+
+# ---- The files that 0.9 recorded mean what they meant then ----
+
+# They are in Windows-1252, and have an unknown name, repeated rows and a score above the maximum.
+stored=$root/build/stored/7d8e9b0/class
+cp -R "$stored" old && cd old && (umask 077 && seq 32 >staff/seal.key) || exit 2
+sed -i "s|\"/course/class|\"$PWD|" 2?/.batch.json
+
+# as_stored <batch>: its scores, names and reasons are those of the release.
+as_stored() {
+    local facts='[.student, .score, .corrections, .late_days_left]'
+    holds "$1 has the stored grades" diff <(jq -c "$facts" "$stored/$1"/reports/*/report.json) \
+        <(jq -c "$facts" "$1"/reports/*/report.json)
+    holds 'and the stored names' grep -q '"Müller, Zoë",101,' "$1/gradebook.csv"
+}
+for _ in first second; do
+    for batch in 2A 2B; do
+        shows 0 '' batch --again $batch
+        as_stored $batch
+    done
+done
+holds 'the export in the folder is kept' cmp "$stored/2B/gradebook.csv" 2B/gradebook-export.csv
+
+printf '%s\n' name,part,points,reason 'Ada Ash,2A,-5,helped by Łukasz' | iconv -f UTF-8 -t CP1250 >polish.csv
+shows 2 'polish.csv:2: .* is not UTF-8' batch --again 2A --corrections polish.csv
+shows 0 'ashada_103 has changed from 35 to 30' batch --again 2A --corrections polish.csv --encoding CP1250
+holds 'each file has its own code page' grep -qzE 'Łukasz.*José’s.*Šik, Søren' 2A/grades.csv
+
+printf 'Ada Ash;2A;1\r\n' >>granted.csv
+shows 2 'in granted.csv, nobody is known as' batch --again 2A
+facts_end

@@ -190,8 +190,7 @@ static void only_release(struct cluster *c, struct background *call)
     release(c, call->client, "l");
 }
 
-/* The rival keeps the lock until the interrupted release has returned. Earlier
- * texts of the lab allowed a release to wait, so that is only a warning. */
+/* The rival keeps the lock until the interrupted release has returned. */
 static void outstay_releases(struct cluster *c, struct client *holder,
                              struct client *rival)
 {
@@ -211,12 +210,10 @@ static void outstay_releases(struct cluster *c, struct client *holder,
              ms += POLL_MS) {
             sleep_ms(POLL_MS);
         }
-        if (!leave.returned) {
-            lab_note(c->lab, "a release waits", "",
-                     "kvlock_release has not returned, although the next "
-                     "client has had the lock for 60 s");
-            more = false;
-        }
+        REQUIRE(c, leave.returned, "a release waits for nobody",
+                "kvlock_release has not returned, although the next client "
+                "has had the lock for %d s",
+                PATIENCE_S);
         release(c, rival, "l");
         finish(c, &leave);
     }

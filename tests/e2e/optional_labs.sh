@@ -44,12 +44,14 @@ for patch in course/labs/*/mutants/right/*.patch; do
     shows 0 '^total +100 of 100' grade --lab "$name" --impl "$scratch/variant" --no-judge "${seeds[@]}" --report "$scratch/variant.json"
 done
 
-# So does the first reference of pb, which misses two restarts. The present one gets no warning.
-old=build/stored/9fcce2c/solutions/pb
-shows 0 'linearizability' test TestPBAlone --lab pb --impl $old --judge
-shows 0 'service recovers' test TestPBBackupFails --lab pb --impl $old --seeds 20
-shows 0 '^80 passed' test TestPBAlone TestPBBackupFails --lab pb --seeds 40
-has_no 'warning'
+# The first reference of pb misses two restarts. Each costs its test at every seed, and the lost store caps the grade.
+shows 1 '^total +90 of 100' grade --lab pb --impl build/stored/9fcce2c/solutions/pb "${seeds[@]}" --report "$scratch/old.json"
+json_has "$scratch/old.json" '.safety_cap.test == "TestPBAlone"'
+json_has "$scratch/old.json" '[.tests[] | select(.failed > 0) | [.name, .passed, .failure.rule]] | sort ==
+    [["TestPBAlone", 0, "linearizability"], ["TestPBBackupFails", 0, "service recovers"]]'
+
+# Only a course may try out a demand with a warning.
+holds 'every demand of a shipped lab counts' test -z "$(grep -rl only_warn course/labs tester/labs)"
 
 patch=course/labs/paxos/mutants/04-small-majority.patch
 shows 0 '^standard: TestPaxos.* --seed 1: ' mutants --patch $patch --seeds 1

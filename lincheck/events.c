@@ -406,8 +406,10 @@ static bool take_function(struct reader *reader, const struct event *event,
     }
     return reader_fail(
         reader, event->line,
-        "unknown :f :%s (docs/lincheck.md, Models, lists the known ones)",
-        shown(event->function).text);
+        "unknown :f :%s (docs/lincheck.md, Models, lists the known ones)%s",
+        shown(event->function).text,
+        event->is_named ? "; if its process injects faults, name it :nemesis"
+                        : "");
 }
 
 bool event_is_of_nemesis(const struct event *event)
@@ -428,8 +430,9 @@ static bool any_model_has(struct bytes name)
 }
 
 /* A process with a name may be a client, or may inject faults. It is a client
- * if it invokes operations of a model. The nemesis must not decide the model:
- * it may :add a server during the test of a register. */
+ * if it invokes operations of a model, or returns a result, which must never go
+ * unchecked. The nemesis must not decide the model: it may :add a server during
+ * the test of a register. */
 bool events_concern(struct events *events, const struct event *event)
 {
     if (!event->is_named) {
@@ -445,7 +448,8 @@ bool events_concern(struct events *events, const struct event *event)
         return true;
     }
     if (event->type != EVENT_INFO && !is_nemesis &&
-        (is_operation || (process && process->is_used))) {
+        (is_operation || event->type == EVENT_OK ||
+         (process && process->is_used))) {
         return true;
     }
     if (event->type == EVENT_INVOKE &&

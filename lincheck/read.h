@@ -36,8 +36,8 @@
  * and is left out; but in a log ":fail :cas [a b]" is a response, namely that
  * the value was not a. :ok of a write repeats its value, or has none. Times are
  * line numbers. A process with a name is a client if it invokes operations of
- * the model. Other events are skipped, with a warning unless they are the
- * nemesis's.
+ * the model, or if it reports :ok and is not the nemesis. Other events are
+ * skipped, with a warning unless they are the nemesis's.
  *
  * In all formats keys and values keep their types: 3 is not "3", and :a is not
  * "a". nil is the initial value of a register; in texts it is "". */

@@ -165,10 +165,13 @@ static bool read_map(struct reader *reader, struct events *events,
     map->has[PROCESS] |= map->unnamed_line > 0;
     if (map->event.is_named &&
         !(map->has[TYPE] && map->has[F] && is_name(reader, &map->function))) {
-        if (!event_is_of_nemesis(&map->event)) {
-            reader_skip(reader, map->line, "it lacks a :type or an :f");
+        if (event_is_of_nemesis(&map->event)) {
+            return true;
         }
-        return true;
+        if (map->has[TYPE] && map->event.type == EVENT_INFO) {
+            reader_skip(reader, map->line, "it lacks an :f");
+            return true;
+        }
     }
     for (enum map_key key = PROCESS; key <= F; key++) {
         if (!map->has[key]) {

@@ -94,10 +94,11 @@ static const struct {
      NULL},
     {OP("write", "1") BY(":nemesis", "add", ":value 'n1'"), NULL,
      "line 3: this event is left out"},
-    {BY("0", "write", ":value 1 :odd 2") BY(":chaos", "kill", ""), NULL,
-     "(2 left out in all); line 1: :odd"},
-    {OP("write", "1") "{:process :ann :f :read :value 2}", NULL,
-     "lacks a :type"},
+    {BY("0", "write", ":value 1 :odd 2") EVENT(":chaos", "invoke", "kill", "")
+         EVENT(":chaos", "info", "kill", ""),
+     NULL, "(2 left out in all); line 1: :odd"},
+    {OP("write", "1") "{:process :chaos :type :info :value 2}", NULL,
+     "lacks an :f"},
     {LINES("0", "write", "1") LINES(U "0", "read", "2"), NULL,
      "line 3: this event is left out"},
     {LINES(U "0", "write", "1") LINES("0", "read", "2"), NULL,
@@ -166,6 +167,12 @@ START_TEST(mistakes_are_refused_rather_than_skipped)
         {OWN("counter") DID("1", "add", "'value': 1")
              DID("2", "read", "'value': '1'"),
          "h:3: \"value\" is not a number"},
+        {OP("write", "1") BY(":ann", "raed", ":value 2"), "h:4: unknown :f"},
+        {JSON("0", "write", "1") JSON("'ann'", "raed", "2"), "h:4: unknown :f"},
+        {LINES("0", "write", "1") LINES("ann", "raed", "2"), "h:4: unknown :f"},
+        {OP("write", "1") BY(":chaos", "kill", ""), "name it :nemesis"},
+        {OP("write", "1") "{:process :ann :f :read :value 2}", "without :type"},
+        {OP("write", "1") "{:process :ann :type :ok :value 2}", "without :f"},
     };
     ck_assert_ptr_null(parsed(refused[_i][0]));
     ck_assert_msg(strstr(message, refused[_i][1]), "%s", message);
@@ -226,7 +233,7 @@ SUITE(lincheck_faithful)
     TCase *all = tcase_create("faithful");
     tcase_add_loop_test(all, the_verdict_is_correct_and_survives_writing, 0,
                         sizeof(cases) / sizeof(cases[0]));
-    tcase_add_loop_test(all, mistakes_are_refused_rather_than_skipped, 0, 3);
+    tcase_add_loop_test(all, mistakes_are_refused_rather_than_skipped, 0, 9);
     tcase_add_test(all, the_initial_value_and_json_have_types);
     tcase_add_test(all, a_hard_key_does_not_delay_an_easy_violation);
     suite_add_tcase(suite, all);

@@ -25,6 +25,10 @@ shows 0 '^points by part: 2A 20, 2B ' rubric --course new
 ! cmp -s new/seal.key second/seal.key && ! cmp -s new/course.json second/course.json
 fact 'each course has a secret and a key of its own' $?
 expect 0 '^600 600 $' sh -c 'stat -c %a new/seal.key new/course.json | tr "\n" " "'
+# The staff add rubrics and tests later, with whatever mode their editor chooses.
+mkdir -m 755 prepared
+(umask 022 && "$lab" new --course prepared && "$lab" new --course third) >"$out"
+expect 0 '^700 700 $' sh -c 'stat -c %a prepared third | tr "\n" " "'
 holds 'its rubric is the built-in one' diff <("$lab" rubric --course new) <("$lab" rubric "$root/rubrics/raft.json")
 
 # ---- The stored course. These hold whatever tests a release adds. ----

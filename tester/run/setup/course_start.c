@@ -53,10 +53,22 @@ static bool make(const char *folder, const char *name, const char *text)
     return made;
 }
 
+/* This also covers the rubrics and hidden tests that the staff add later. */
+static bool close_to_others(const char *folder)
+{
+    bool is_closed = chmod(folder, 0700) == 0;
+    if (!is_closed) {
+        complain("cannot close %s to other accounts: %s; name a folder that "
+                 "you own",
+                 folder, strerror(errno));
+    }
+    return is_closed;
+}
+
 bool course_start(const char *folder)
 {
     char secret[HEX_BYTES], key[HEX_BYTES];
-    if (!draw(secret) || !draw(key)) {
+    if (!draw(secret) || !draw(key) || !close_to_others(folder)) {
         return false;
     }
     char *text = text_of(TEMPLATE, secret);

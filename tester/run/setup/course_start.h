@@ -5,8 +5,8 @@
 
 #include <stdbool.h>
 
-/* Fill an empty folder, with a new secret and key that only the user can read.
- * False: one line was printed, and the folder is empty again. */
+/* Close an empty folder to other accounts, and fill it, with a new secret and
+ * key. False: one line was printed, and the folder is empty again. */
 bool course_start(const char *folder);
 
 #endif

@@ -23,7 +23,19 @@ struct exceptions {
 struct exceptions *thread_exceptions(void) __asm__("__cxa_get_globals")
     __attribute__((weak));
 
+/* Each sanitizer with an allocator has it (sanitizer/allocator_interface.h). */
+size_t sanitizer_heap_size(void) __asm__("__sanitizer_get_heap_size")
+    __attribute__((weak));
+
 /* ---- Options ------------------------------------------------------------*/
+
+/* Our malloc() replaces the sanitizer's, which then misses errors on the heap.
+ * Only raftlab's own builds for a sanitizer cooperate with it. */
+static bool blinds_a_sanitizer(void)
+{
+    return sanitizer_heap_size && !sim_has_address_sanitizer() &&
+           !sim_only_real();
+}
 
 /* Why there can be no such run, or NULL. */
 static const char *objection_to(const struct raftlab_options *options,
@@ -36,6 +48,11 @@ static const char *objection_to(const struct raftlab_options *options,
     if (sim_is_real()) {
         return "no run can follow one on real threads, because these cannot be "
                "stopped; fork() for each real run";
+    }
+    if (blinds_a_sanitizer()) {
+        return "the simulator replaces malloc() and threads, so a sanitizer "
+               "would miss errors; build without -fsanitize=address, thread "
+               "or leak, and use valgrind or 'raftlab test --race'";
     }
     if (options->peers < 1 || options->peers > RAFTLAB_PEERS_MAX) {
         return "the option peers must be from 1 to 32";

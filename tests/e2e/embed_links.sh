@@ -67,6 +67,16 @@ fact 'the same code makes the same run, however it gets there' $(($(sort -u hash
 expect 0 'undefined. protobuf_c' ./loader raft 5 1 "$built/raftcore.so"
 has '^misused'
 
+# ---- A sanitizer that would see no heap is refused ----
+
+# clang's runtimes do not even link with the simulator.
+for sanitizer in address leak; do
+    link_with gcc raftlab-kvraft sanitized -fsanitize=$sanitizer "$programs/cluster_as_run.c"
+    expect 0 '^misuse: .*build without -fsanitize' ./sanitized raft 5 1
+done
+link_with gcc raftlab-kvraft sanitized -fsanitize=undefined "$programs/cluster_as_run.c"
+expect 0 '^seed 1 passed' ./sanitized raft 5 1
+
 # ---- The example, as CMake builds it ----
 
 mkdir prefix/bin && ln -s "$root/raftlab" prefix/bin/raftlab

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "base/text.h"
+#include "tester/cluster/tape/head.h"
 #include "tester/cluster/tape/write.h"
 #include "tester/util/new_file.h"
 #include "tester/util/text.h"
@@ -59,6 +60,26 @@ static char *tape_path(const struct ended_run *ended, uint64_t hash)
                    hash >> 40);
 }
 
+/* Would a tape at this path replace something other than a tape? Devices,
+ * pipes and empty files hold nothing that could be lost. */
+static bool has_other_file(const char *path)
+{
+    struct stat about;
+    if (stat(path, &about) != 0 || !S_ISREG(about.st_mode) ||
+        about.st_size == 0) {
+        return false;
+    }
+
+    char begins[sizeof(TAPE_MAGIC)] = "";
+    FILE *file = fopen(path, "re");
+    bool is_tape = file && fgets(begins, sizeof(begins), file) &&
+                   strcmp(begins, TAPE_MAGIC) == 0;
+    if (file) {
+        fclose(file);
+    }
+    return !is_tape;
+}
+
 /* Returns 0, or an errno. */
 static int keep_tape(const struct ended_run *ended,
                      const struct raftlab_result *result, const char *path)
@@ -99,6 +120,15 @@ static void put_tape(struct text *text, const struct ended_run *ended,
     }
 
     char *path = tape_path(ended, result->hash);
+    if (has_other_file(path)) {
+        text_put(text,
+                 "\nits tape was not written, because %s is no tape; name "
+                 "another file",
+                 path);
+        free(path);
+        return;
+    }
+
     int error = keep_tape(ended, result, path);
     if (error != 0) {
         text_put(text, "\nits tape cannot be written to %s: %s", path,

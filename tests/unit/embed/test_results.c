@@ -206,6 +206,37 @@ START_TEST(a_failure_keeps_the_tape_that_the_option_or_the_variable_names)
 }
 END_TEST
 
+static const struct {
+    const char *content;
+    bool is_replaced;
+} earlier_files[] = {
+    {"", true},
+    {"raftlab tape 2\n", true},
+    {"raftlab", false},
+    {"int main(void) { return 0; }\n", false},
+};
+
+START_TEST(a_tape_replaces_no_file_of_another_kind)
+{
+    const char *content = earlier_files[_i].content;
+    bool is_replaced = earlier_files[_i].is_replaced;
+    FILE *file = fopen("mine", "w");
+    ck_assert(file && fputs(content, file) >= 0 && fclose(file) == 0);
+
+    struct raftlab_options options = usual_options();
+    options.tape = "mine";
+    expect(raftlab_run_raft(&options, give_up, NULL), RAFTLAB_FAILED,
+           is_replaced ? "raftlab why" : "mine is no tape");
+
+    char now[64] = "";
+    file = fopen("mine", "r");
+    ck_assert(file && fread(now, 1, sizeof(now) - 1, file) > 0);
+    fclose(file);
+    ck_assert_int_eq(strcmp(now, content) != 0, is_replaced);
+    ck_assert_int_eq(unlink("mine"), 0);
+}
+END_TEST
+
 /* _i: the folder's name ends in a slash. */
 START_TEST(a_folder_gets_a_tape_for_each_failure)
 {
@@ -269,6 +300,8 @@ SUITE(embed_results)
     add_table_test(
         files, a_failure_keeps_the_tape_that_the_option_or_the_variable_names,
         tapes);
+    add_table_test(files, a_tape_replaces_no_file_of_another_kind,
+                   earlier_files);
     tcase_add_loop_test(files, a_folder_gets_a_tape_for_each_failure, 0, 2);
     tcase_add_test(files, the_tape_of_linked_code_is_named_by_its_whole_path);
     tcase_add_test(files,

@@ -269,6 +269,7 @@ done <<'END'
 --extensions|name,days\n,3|bad.csv:2: this row names nobody
 --corrections|name,points,reason\nzoë,2,|bad.csv:2: the correction for 'zoë' needs a reason
 --corrections|name,points,reason\nzack,2,typo|nobody is known as 'zack'
+--class|name,team\n|bad.csv lists nobody
 --class|name\nbo|nobody on the list of the class fits any
 --extensions|name,id,days\nzoë,1.23457E+11,1|bad.csv:2: a spreadsheet has rounded the id
 --gradebook|ID,Student,Lab 2 (8)\n,Points Possible,"1,000.00"|bad.csv:2: the maximum '1,000.00' must be

@@ -169,6 +169,17 @@ static void run_select(struct session *session, const struct request *request)
     say(session, session->in_other_database ? NO_DATABASES : "+OK");
 }
 
+/* Clients that are given a name send this as they connect. As with HELLO, the
+ * name is not kept. */
+static void run_client(struct session *session, const struct request *request)
+{
+    bool sets_name =
+        request->count == 3 && is_word(request->words[1], "setname");
+    say(session, sets_name ? "+OK"
+                           : "-ERR unknown subcommand; this store has only "
+                             "CLIENT SETNAME NAME");
+}
+
 /* ---- Requests ------------------------------------------------------------*/
 
 static const struct command {
@@ -185,6 +196,7 @@ static const struct command {
     {"hello", 1, REQUEST_WORDS_KEPT, .run = run_hello},
     {"info", 1, REQUEST_WORDS_MAX, .run = run_info},
     {"echo", 2, 2, .run = run_echo},
+    {"client", 2, REQUEST_WORDS_MAX, .run = run_client},
     {"select", 2, 2, .run = run_select},
 };
 

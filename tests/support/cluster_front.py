@@ -72,7 +72,8 @@ def hello():
     assert properties["$proto"] == ":3" and client.ask("HELLO") == properties
     client.expect(("INFO", "=txt:#"), ("ECHO x", "$x"), ("PING y", "$y"))
     assert client.ask("HELLO 2")[4:6] == ["$proto", ":2"]
-    client.expect(("INFO", "$#"))
+    client.expect(("INFO", "$#"), ("CLIENT SETNAME me", "+OK"), ("CLIENT SETNAME", "-ERR"), ("CLIENT LIST", "-ERR"))
+    Client(tcp=True).expect(("CLIENT SETNAME me", "-NOAUTH"))
 
 
 def multi():

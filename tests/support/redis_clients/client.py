@@ -4,7 +4,10 @@ from pathlib import Path
 
 import redis
 
-client = redis.Redis("127.0.0.1", int(sys.argv[1]), password=Path(sys.argv[2]).read_text().strip())
+port, secret = int(sys.argv[1]), Path(sys.argv[2]).read_text().strip()
+assert redis.Redis("127.0.0.1", port, password=secret, client_name="named").ping()
+
+client = redis.Redis("127.0.0.1", port, password=secret)
 assert client.ping() and client.info()["loading"] == 0
 assert client.set("python", "1") and client.append("python", "2")
 try:

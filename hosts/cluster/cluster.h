@@ -7,7 +7,7 @@
  *
  *     redis-cli --RESP--> front (clerks) --labrpc--> servers --> journals
  *
- *     launcher   main.c, folder.c, children.c, console.c
+ *     launcher   main.c, folder.c, stop_note.c, children.c, console.c
  *     front      front.c, resp.c, session.c, queue.c, clerks.c, history.c
  *     server     server.c, apply.c, persister.c, journal_*.c
  *     both       plugin.c, cxx.c, threads.c, calls.c, frame.c, sockets.c */

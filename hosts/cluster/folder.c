@@ -14,6 +14,7 @@
 
 #include "hosts/cluster/journal.h"
 #include "hosts/cluster/launcher.h"
+#include "hosts/cluster/stop_note.h"
 
 #define LOCK_NAME "cluster.lock"
 enum { USUAL_COUNT = 3 };
@@ -98,6 +99,12 @@ static int check_journals(void)
         struct saved saved = {.servers = 0};
         struct journal journal = journal_of(cluster.folder, i);
         if (journal_load(&journal, &saved, why, sizeof(why))) {
+            if (stop_note_contradicts(cluster.folder, i, &saved)) {
+                give_up("%s/%s no longer has what it had when the cluster "
+                        "stopped; restore that file, or remove the folder to "
+                        "start without the data",
+                        cluster.dir, journal.name);
+            }
             bool is_used = saved.state.size + saved.snapshot.size > 0;
             servers = is_used ? saved.servers : servers;
             saved_release(&saved);
@@ -205,6 +212,27 @@ bool folder_open(void)
     write_secret();
     listen_locally();
     return servers > 0;
+}
+
+void folder_note_start(void)
+{
+    if (!stop_note_remove(cluster.folder)) {
+        cannot("remove", STOP_NOTE_NAME);
+    }
+}
+
+void folder_note_stop(void)
+{
+    for (int i = 0; i < cluster.count; i++) {
+        folder_warn_of_tear(i);
+    }
+
+    if (!stop_note_write(cluster.folder, cluster.count)) {
+        fprintf(stderr,
+                "raftlab: warning: cannot note the stop in %s (%s), so the "
+                "next start will recover as it does after a crash\n",
+                cluster.dir, strerror(errno));
+    }
 }
 
 void folder_close(void)

@@ -16,6 +16,11 @@ bool folder_open(void);
 /* Warn if this server, which is down, will drop its last record. */
 void folder_warn_of_tear(int server);
 
+/* Call the first before the servers start, and the second when all are down for
+ * good. The second only warns if it fails. See stop_note.h. */
+void folder_note_start(void);
+void folder_note_stop(void);
+
 /* Remove what is of use only while the cluster runs. */
 void folder_close(void);
 

@@ -156,6 +156,7 @@ int main(int argc, char **argv)
     for (int i = 0; i <= cluster.count; i++) {
         cluster.listeners[i] = socket_listen(&cluster.ports[i]);
     }
+    folder_note_start();
     for (int i = 0; i <= cluster.count; i++) {
         child_fork(i);
     }
@@ -166,6 +167,7 @@ int main(int argc, char **argv)
     for (int i = cluster.count; i >= 0; i--) {
         child_kill(i);
     }
+    folder_note_stop();
     folder_close();
     console_end(argv[8]);
     fflush(stdout); /* a warning follows the command that it is about */

@@ -6,8 +6,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/random.h"
 #include "hosts/cluster/cluster.h"
 #include "hosts/cluster/journal.h"
+#include "hosts/cluster/stop_note.h"
 #include "tests/support/suites.h"
 
 enum { SECTOR = 512, RECORDS = 3, FILE_BYTES = 4096, GAVE_UP = 2 };
@@ -36,6 +38,7 @@ static void set_up(void)
 static void tear_down(void)
 {
     unlinkat(cluster.folder, journal.name, 0);
+    unlinkat(cluster.folder, STOP_NOTE_NAME, 0);
     rmdir(folder);
 }
 
@@ -189,6 +192,98 @@ START_TEST(a_stored_journal_of_version_1_opens)
 }
 END_TEST
 
+/* ---- A clean stop --------------------------------------------------------*/
+
+static uint64_t draws;
+
+static uint64_t below(uint64_t bound)
+{
+    return random_below(random_at(1, draws++), bound);
+}
+
+/* Each record changes the state or the snapshot, to one that is new. */
+static void append_drawn(struct saved *saved, int number)
+{
+    char text[200];
+    size_t size = (size_t)snprintf(text, sizeof(text), "%0*d",
+                                   1 + (int)below(150), number);
+    struct change change = {.servers = 1, .offset = saved->state.size};
+    if (below(4) == 0) {
+        change.has_snapshot = true;
+        change.snapshot = bytes_of(text, size);
+    } else {
+        change.offset = below(saved->state.size + 1);
+        change.end = bytes_of(text, size);
+    }
+
+    ck_assert(journal_append(&journal, &change));
+    saved_apply(saved, &change);
+}
+
+static void read_journal(uint8_t to[FILE_BYTES])
+{
+    int fd = openat(cluster.folder, journal.name, O_RDONLY);
+    ck_assert_int_eq(read(fd, to, FILE_BYTES), FILE_BYTES);
+    close(fd);
+}
+
+enum start { REFUSED, SAME, FORGETFUL };
+
+static enum start start_with(struct bytes content, const struct saved *whole)
+{
+    struct saved saved = {.servers = 0};
+    enum start start = REFUSED;
+    if (journal_replay(content, &saved, why, sizeof(why)) &&
+        !stop_note_contradicts(cluster.folder, 0, &saved)) {
+        bool is_same = bytes_equal(saved.state, whole->state) &&
+                       bytes_equal(saved.snapshot, whole->snapshot);
+        start = is_same ? SAME : FORGETFUL;
+    }
+
+    saved_release(&saved);
+    return start;
+}
+
+/* Cut off, or overwritten with zeros from there on. */
+static enum start start_after_loss(const uint8_t *from, size_t kept,
+                                   const struct saved *whole)
+{
+    memset(file, 0, sizeof(file));
+    memcpy(file, from, kept);
+    return start_with(bytes_of(file, below(2) ? kept : sizeof(file)), whole);
+}
+
+START_TEST(after_a_clean_stop_no_loss_of_records_goes_unnoticed)
+{
+    uint8_t running[FILE_BYTES], stopped[FILE_BYTES];
+    struct saved whole = {.servers = 1};
+    draws = (uint64_t)_i << 32;
+    size_t before_last = 0;
+    for (int left = 1 + (int)below(12); left > 0; left--) {
+        before_last = journal.used;
+        append_drawn(&whole, left);
+    }
+    read_journal(running);
+
+    ck_assert(stop_note_write(cluster.folder, 1));
+    read_journal(stopped);
+    ck_assert_int_eq(start_with(bytes_of(stopped, FILE_BYTES), &whole), SAME);
+    ck_assert_int_eq(start_with(bytes_of(running, FILE_BYTES), &whole), SAME);
+    ck_assert_int_eq(start_after_loss(running, before_last, &whole), REFUSED);
+    for (int i = 0; i < 200; i++) {
+        size_t kept = below(journal.used);
+        ck_assert_int_ne(
+            start_after_loss(i % 2 ? running : stopped, kept, &whole),
+            FORGETFUL);
+    }
+
+    /* Once the servers have run again, a shorter journal may be a crash's. */
+    ck_assert(stop_note_remove(cluster.folder));
+    ck_assert_int_eq(start_after_loss(running, before_last, &whole), FORGETFUL);
+    saved_release(&whole);
+}
+END_TEST
+
 /* ---- The persister -------------------------------------------------------*/
 
 /* A persister is never freed; here the leak checker can still reach it. */
@@ -316,6 +411,8 @@ SUITE(cluster_journal)
     tcase_add_test(tcase, a_blank_sector_in_the_middle_is_refused);
     tcase_add_test(tcase, a_newer_version_is_refused);
     tcase_add_test(tcase, a_stored_journal_of_version_1_opens);
+    tcase_add_loop_test(
+        tcase, after_a_clean_stop_no_loss_of_records_goes_unnoticed, 0, 20);
     tcase_add_test(tcase, each_save_is_in_the_file);
     tcase_add_test(tcase,
                    only_the_difference_is_written_and_the_file_stays_small);

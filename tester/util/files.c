@@ -64,6 +64,22 @@ bool file_is_same(const char *one, const char *other)
            a.st_ino == b.st_ino;
 }
 
+bool file_is_private(const char *path)
+{
+    char *real = realpath(path, NULL);
+    bool is_private = false;
+
+    mode_t needed = S_IROTH;
+    for (char *slash; real && (slash = strrchr(real, '/')); *slash = '\0') {
+        struct stat about;
+        is_private |= stat(real, &about) == 0 && !(about.st_mode & needed);
+        needed = S_IXOTH;
+    }
+
+    free(real);
+    return is_private;
+}
+
 bool file_exists(const char *folder, const char *name)
 {
     char *path = text_of("%s/%s", folder, name);
@@ -191,10 +207,26 @@ char *folder_temporary(const char *purpose)
     return path;
 }
 
+/* Whoever opens the folder next reports what has failed here. */
+static void make_private_folder(const char *path)
+{
+    /* "out/" and "out/." must not make "out" as a mere parent. */
+    char *folder = lab_xstrdup(path);
+    for (size_t end = strlen(folder);
+         end > 1 &&
+         (text_ends_with(folder, "/") || text_ends_with(folder, "/."));) {
+        folder[--end] = '\0';
+    }
+
+    make_parents(folder);
+    mkdir(folder, 0700);
+    free(folder);
+}
+
 int folder_hold(const char *path)
 {
     char *inside = text_of("%s/.", path);
-    make_parents(inside);
+    make_private_folder(path);
     int fd =
         access(inside, W_OK) == 0 ? open(inside, O_RDONLY | O_CLOEXEC) : -1;
     if (fd < 0) {

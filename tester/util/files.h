@@ -31,6 +31,10 @@ bool file_exists(const char *folder, const char *name);
 /* Do both paths exist, and lead to one file? */
 bool file_is_same(const char *one, const char *other);
 
+/* Is this file or folder closed to accounts outside its group, by its own mode
+ * or by that of a folder above it? False if it does not exist. */
+bool file_is_private(const char *path);
+
 /* Read a regular file of at most `most` bytes, for the caller to free. False:
  * errno says why not. */
 bool file_read(const char *path, size_t most, struct bytes *content);
@@ -69,8 +73,9 @@ bool file_write(const char *folder, const char *name, struct bytes content);
 bool file_format(const char *folder, const char *name,
                  void (*format)(const json_t *, FILE *), const json_t *json);
 
-/* Make a folder, and wait until no other process holds it. Returns the
- * descriptor that holds it, or -1. */
+/* Make a folder that is closed to other accounts, unless it exists, and wait
+ * until no other process holds it. Returns the descriptor that holds it, or -1.
+ */
 int folder_hold(const char *path);
 
 /* Make a hard link, or else a copy, as folder/name; its folders are made. */

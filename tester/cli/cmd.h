@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
+#include "tester/run/setup/file_kinds.h"
 #include "tester/run/setup/options.h"
 
 struct option_row {
@@ -23,6 +24,10 @@ struct option_row {
     size_t given;         /* a bool that it also sets; 0: none */
     uint64_t least, most; /* of a number */
     bool repeats;         /* each of several files applies */
+    /* The kind of the file that it writes, for command_guard(). If that depends
+     * on other options, the function tells it, or returns NULL for none. */
+    const struct file_kind *kind;
+    const struct file_kind *(*kind_for)(const struct options *options);
     const struct option_row *more; /* in place of all that: a shared list */
 };
 
@@ -46,14 +51,21 @@ bool option_names_file(const struct option_row *row);
 #define OPT_FLAG(word, member, ...) OPT_WORD(word, NULL, member, __VA_ARGS__)
 #define OPT_TEXT(word, what, member, ...) \
     OPT_CUSTOM(word, what, store_text, __VA_ARGS__, OPT_FIELD(member))
-/* The name of a file or a folder that the command writes. */
-#define OPT_WRITES(word, what, member, ...) \
+/* The name of a file that the command writes, and its struct file_kind. */
+#define OPT_WRITES_FILE(word, what, member, its_kind, ...) \
+    OPT_CUSTOM(word, what, store_output, __VA_ARGS__, OPT_FIELD(member), .kind = &(its_kind))
+/* The command must claim each file that it may replace there: util/outputs.h. */
+#define OPT_WRITES_FOLDER(word, what, member, ...) \
     OPT_CUSTOM(word, what, store_output, __VA_ARGS__, OPT_FIELD(member))
+#define OPT_WRITES OPT_WRITES_FOLDER /* for rows that name no kind yet */
 #define OPT_NUMBER(word, what, member, from, to, ...) \
     OPT_CUSTOM(word, what, store_number, __VA_ARGS__, OPT_FIELD(member), \
         .size = sizeof(((struct options *)0)->member), .least = (from), .most = (to))
 
-#define OPT_OUTPUT(what, text) OPT_WRITES("-o", what, output_path, text, .alias = "--out")
+#define OPT_OUTPUT(what, its_kind, ...) \
+    OPT_WRITES_FILE("-o", what, output_path, its_kind, __VA_ARGS__, .alias = "--out")
+#define OPT_OUTPUT_FOLDER(what, text) \
+    OPT_WRITES_FOLDER("-o", what, output_path, text, .alias = "--out")
 #define OPT_SEED(text) \
     OPT_NUMBER("--seed", "N", seed, 0, UINT64_MAX, text, OPT_GIVEN(seed_given))
 #define OPT_SEEDS(text) \
@@ -130,6 +142,11 @@ struct given_option {
     const char *value; /* NULL for a flag */
 };
 const struct given_option *command_given(void);
+
+/* Spare the files that the command line names as inputs, and claim those that
+ * it names as outputs (util/outputs.h). False: one line was printed. */
+bool command_guard(const struct command *command,
+                   const struct options *options);
 
 void command_print_help(const struct command *command);
 

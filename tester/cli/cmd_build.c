@@ -2,6 +2,9 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
+#include <elf.h>
+#include <string.h>
+
 #include "tester/run/setup/building.h"
 #include "tester/run/setup/implementation.h"
 #include "tester/util/text.h"
@@ -34,8 +37,35 @@ static int cmd_build(const struct options *options)
                : status;
 }
 
+/* A program is a shared object as well, but names its interpreter. */
+static bool is_shared_library(const char *path)
+{
+    Elf64_Ehdr head;
+    FILE *file = fopen(path, "re");
+    if (!file) {
+        return false;
+    }
+
+    bool is = fread(&head, sizeof(head), 1, file) == 1 &&
+              memcmp(head.e_ident, ELFMAG, SELFMAG) == 0 &&
+              head.e_type == ET_DYN &&
+              fseek(file, (long)head.e_phoff, SEEK_SET) == 0;
+    for (int i = 0; is && i < head.e_phnum; i++) {
+        Elf64_Phdr segment;
+        is = fread(&segment, sizeof(segment), 1, file) == 1 &&
+             segment.p_type != PT_INTERP;
+    }
+
+    fclose(file);
+    return is;
+}
+
+static const struct file_kind plugin_kind = {"a plug-in",
+                                             .fits = is_shared_library};
+
 static const struct option_row option_rows[] = OPT_LIST(
-    OPT_OUTPUT("FILE.so", "the plug-in; it is replaced only by a complete one"),
+    OPT_OUTPUT("FILE.so", plugin_kind,
+               "the plug-in; it is replaced only by a complete one"),
     OPT_FLAG("--race", settings.race, "compile for 'raftlab test --race'"),
     OPT_FLAG("--load", only_loads,
              "also load the plug-in as a grade does; if that fails, the exit "

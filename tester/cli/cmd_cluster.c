@@ -156,6 +156,10 @@ static int cmd_cluster(const struct options *options)
     return STATUS_USAGE;
 }
 
+/* As hosts/cluster/history.c writes it. */
+static const struct file_kind history_kind = {"a cluster's history",
+                                              .begins = "{\"process\": *"};
+
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--dir", "DIR", cluster.dir,
              "the folder for the servers' data; it is created if it is new"),
@@ -164,8 +168,8 @@ static const struct option_row option_rows[] = OPT_LIST(
              "kvraft or raft, if --impl is a folder with several labs"),
     OPT_NUMBER("--servers", "N", cluster.servers, 1, 8,
                "the number of servers (default: as before in DIR, or 3)"),
-    OPT_WRITES("--history", "FILE", cluster.history,
-               "record the clients' operations for 'raftlab lincheck'"),
+    OPT_WRITES_FILE("--history", "FILE", cluster.history, history_kind,
+                    "record the clients' operations for 'raftlab lincheck'"),
     OPT_TEXT("--log", "TOPICS", log_topics,
              "write these topics of lab_log(), or all, to the logs in DIR"));
 

@@ -2,6 +2,7 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
+#include "tester/cli/gathered.h"
 #include "tester/run/setup/building.h"
 #include "tester/util/text.h"
 
@@ -27,11 +28,9 @@ static int cmd_gather(const struct options *given)
         return STATUS_USAGE;
     }
     options.quiet = options.json;
-    bool done =
-        building_read(&options, &submission) &&
-        (!options.all_sources || is_whole(&submission)) &&
-        (text_ends_with(to, ".zip") ? submission_write_zip(&submission, to)
-                                    : submission_write(&submission, to));
+    bool done = building_read(&options, &submission) &&
+                (!options.all_sources || is_whole(&submission)) &&
+                gathered_write(&submission, options.names[0], to);
     if (done && options.json) {
         member_set_text(submission.account, "root", submission.root);
         text_write_json(submission.account, stdout);
@@ -41,7 +40,8 @@ static int cmd_gather(const struct options *given)
 }
 
 static const struct option_row option_rows[] = OPT_LIST(
-    OPT_OUTPUT("TO", "a zip file if the name ends with .zip, or else a folder"),
+    OPT_OUTPUT("TO", gathered_zip_kind,
+               "a zip file if the name ends with .zip, or else a folder"),
     OPT_FLAG("--json", json, "list the files as JSON"),
     OPT_FLAG("--whole", all_sources,
              "fail if a source would be left out, unless it is an unchanged "

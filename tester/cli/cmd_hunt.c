@@ -29,6 +29,9 @@ static bool store_known(const struct option_row *row, const char *text,
     return true;
 }
 
+static const struct file_kind junit_kind = {
+    "a JUnit report", .begins = "<?xml *<testsuite name=\"raftlab hunt\"*"};
+
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--impl", "PATH", impl,
              "the Raft or the solution: a plug-in, or its sources"),
@@ -47,8 +50,10 @@ static const struct option_row option_rows[] = OPT_LIST(
         "the time for shrinking all findings (default 30, or 120 in a lab)"),
     OPT_FLAG("--no-by-kind", hunt.no_by_kind,
              "in a lab, play only the rounds that its tests ask for"),
-    OPT_WRITES("--junit", "FILE", hunt.junit, "also write JUnit XML"),
-    OPT_OUTPUT("DIR", "a new or empty folder for the results (default hunt-1, "
+    OPT_WRITES_FILE("--junit", "FILE", hunt.junit, junit_kind,
+                    "also write JUnit XML"),
+    OPT_OUTPUT_FOLDER("DIR",
+                      "a new or empty folder for the results (default hunt-1, "
                       "hunt-2, ...)"),
     OPT_ALSO(state_option), OPT_ALSO(own_tests_option), OPT_ALSO(jobs_option));
 

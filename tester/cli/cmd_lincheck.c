@@ -321,8 +321,8 @@ static bool store_initial(const struct option_row *row, const char *text,
 
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_FLAG("--json", json, "print the results as one JSON document"),
-    OPT_WRITES("--html", "PATH", output_path,
-               "draw a single history as a page"),
+    OPT_WRITES_FILE("--html", "PATH", output_path, page_kind,
+                    "draw a single history as a page"),
     OPT_FLAG("--quiet", quiet, "print no explanations"),
     OPT_CUSTOM("--initial", "VALUE", store_initial,
                "the initial value of registers; a read that returned nil then "

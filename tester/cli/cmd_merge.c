@@ -31,6 +31,9 @@ static int cmd_merge(const struct options *options)
         complain("merge needs the folder of a sweep");
         return STATUS_USAGE;
     }
+    if (!sweep_report_claim(options, options->names[0])) {
+        return STATUS_USAGE;
+    }
     if (!plan_read(&plan, options->names[0], error)) {
         complain("%s", error);
         return STATUS_USAGE;
@@ -52,8 +55,8 @@ static int cmd_merge(const struct options *options)
 }
 
 static const struct option_row option_rows[] = OPT_LIST(
-    OPT_WRITES("--json", "PATH", json_path,
-               "the report (default: report.json in the first folder)"),
+    OPT_WRITES_FILE("--json", "PATH", json_path, report_kind,
+                    "the report (default: report.json in the first folder)"),
     OPT_FLAG("--verbose", verbose, "list all causes of failures"));
 
 const struct command command_merge = {

@@ -91,10 +91,13 @@ static int write_story(const struct options *options)
     const char *folder = options->output_path ? options->output_path : ".";
     char *page = front_recording(options->story);
     char *name = text_of("%s.html", options->story);
-    bool written = page && file_write(folder, name, bytes_of_text(page));
+    char *path = text_of("%s/%s", folder, name);
+    bool written = page && outputs_claim(path, &page_kind, "-o") &&
+                   file_write(folder, name, bytes_of_text(page));
     if (written) {
-        printf("Open %s/%s in your browser.\n", folder, name);
+        printf("Open %s in your browser.\n", path);
     }
+    free(path);
     free(name);
     free(page);
     return written ? STATUS_PASSED : STATUS_USAGE;
@@ -154,10 +157,10 @@ static int cmd_play(const struct options *options)
 
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_ALSO(impl_option), OPT_ALSO(rubric_options),
-    OPT_WRITES("--story", "NAME", story,
-               "write all stories to NAME.html, which opens at that one and "
-               "needs no server"),
-    OPT_OUTPUT("FOLDER", "where to write it (default: here)"),
+    OPT_TEXT("--story", "NAME", story,
+             "write all stories to NAME.html, which opens at that one and "
+             "needs no server"),
+    OPT_OUTPUT_FOLDER("FOLDER", "where to write it (default: here)"),
     OPT_NUMBER("--port", "N", port, 1, UINT16_MAX,
                "the port on 127.0.0.1 (default: a container's " PUBLISHED_PORT
                ", or else any free one)"));

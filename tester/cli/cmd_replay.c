@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "tester/cluster/scenario/scenario.h"
 #include "tester/debug/diagnose/callers.h"
@@ -253,6 +254,24 @@ static bool choose_last(struct options *options)
     return true;
 }
 
+/* "replay --tape sent.tape" reads like a request to play that tape. */
+static bool records_over_tape(const struct options *options)
+{
+    struct stat old;
+    const char *tape = options->tape_path;
+    if (!tape || stat(tape, &old) != 0 || !S_ISREG(old.st_mode) ||
+        old.st_size == 0) {
+        return false;
+    }
+
+    char *quoted = text_for_shell(tape);
+    complain("--tape would record the last failure over %s; to play that tape, "
+             "type: raftlab replay %s; to replace it, remove it first",
+             tape, quoted);
+    free(quoted);
+    return true;
+}
+
 static int cmd_replay(const struct options *given)
 {
     struct selection selection;
@@ -260,7 +279,7 @@ static int cmd_replay(const struct options *given)
     const struct options *options = &last;
     int status = STATUS_USAGE;
     if (options->name_count == 0 && !options->seed_given &&
-        !choose_last(&last)) {
+        (records_over_tape(options) || !choose_last(&last))) {
         return STATUS_USAGE;
     }
     if (options->name_count != 1) {

@@ -233,10 +233,10 @@ static int cmd_run(const struct options *options)
     return run_file(options);
 }
 
-static const struct option_row option_rows[] =
-    OPT_LIST(OPT_ALSO(fault_options),
-             OPT_OUTPUT("FILE.json", "save the scenario of these faults"),
-             OPT_ALSO(suite_options));
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_ALSO(fault_options),
+    OPT_OUTPUT("FILE.json", scenario_kind, "save the scenario of these faults"),
+    OPT_ALSO(suite_options));
 
 static const char about_files[] =
     "With a file, 'run' plays the steps of that scenario (docs/scenarios.md); "

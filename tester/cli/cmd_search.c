@@ -9,10 +9,13 @@
 #include "tester/cli/cmd.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/debug/search/searching.h"
+#include "tester/debug/shrink/story_files.h"
 #include "tester/debug/view/picture.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/new_file.h"
+
+#define USUAL_STEM "found"
 
 /* Play the file that was written, so that the page names its lines. */
 static void draw(const struct searching *search, const char *path,
@@ -65,13 +68,21 @@ static int report(const struct searching *search, struct new_file *file,
     return STATUS_FAILED;
 }
 
+static bool claim_files(const char *path)
+{
+    char page[PATH_MAX];
+    picture_path(path, ".json", page);
+    return outputs_claim(path, &scenario_kind, "-o") &&
+           outputs_claim(page, &page_kind, "-o");
+}
+
 /* The file is opened first: nobody wants to hear after an hour that it cannot
  * be written. */
 static int cmd_search(const struct options *options)
 {
     static struct searching search;
     const char *path =
-        options->output_path ? options->output_path : "found.json";
+        options->output_path ? options->output_path : USUAL_STEM ".json";
     struct look look = look_now(options);
     struct implementation impl;
     struct new_file file;
@@ -80,7 +91,7 @@ static int cmd_search(const struct options *options)
                  policy_text(options->settings.policy));
         return STATUS_USAGE;
     }
-    if (!implementation_open(options, &impl)) {
+    if (!claim_files(path) || !implementation_open(options, &impl)) {
         return STATUS_USAGE;
     }
     int status = STATUS_USAGE;
@@ -90,7 +101,12 @@ static int cmd_search(const struct options *options)
         status = searching_run(&search, options, &look, &impl);
         if (status == STATUS_PASSED || status == STATUS_FAILED ||
             status == STATUS_NOT_APPLICABLE) {
-            status = report(&search, &file, path, status);
+            struct story_backup backup = {.stem = NULL};
+            bool is_safe = options->output_path || search.finding.failed == 0 ||
+                           story_backup_begin(&backup, USUAL_STEM);
+            status =
+                is_safe ? report(&search, &file, path, status) : STATUS_USAGE;
+            story_backup_end(&backup);
         }
         new_file_drop(&file);
     }
@@ -100,9 +116,9 @@ static int cmd_search(const struct options *options)
 
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_ALSO(impl_option), OPT_ALSO(own_tests_option),
-    OPT_OUTPUT(
-        "FILE.json",
-        "the scenario to write (default found.json); its picture is FILE.html"),
+    OPT_OUTPUT("FILE.json", scenario_kind,
+               "the scenario to write (default found.json, and an earlier one "
+               "is kept as found-1.json); its picture is FILE.html"),
     OPT_NUMBER("--depth", "N", search.depth, 1, OPTIONS_DEPTH_MAX,
                "the maximum number of steps (default 7)",
                OPT_GIVEN(search.depth_given)),

@@ -194,8 +194,12 @@ static int cmd_sweep(const struct options *options)
     }
     if (find_driver(options, script) &&
         sweep_folder_open(options, &sweep.plan)) {
-        print_plan(&sweep.plan);
-        status = options->sweep.plan_only ? STATUS_PASSED : run_sweep(&sweep);
+        /* Only now do the files exist that a new folder gets. */
+        if (sweep_report_claim(options, sweep.folder)) {
+            print_plan(&sweep.plan);
+            status =
+                options->sweep.plan_only ? STATUS_PASSED : run_sweep(&sweep);
+        }
         plan_release(&sweep.plan);
     }
     return *sweep.interrupted ? STATUS_INTERRUPTED : status;
@@ -220,8 +224,9 @@ static bool store_policies(const struct option_row *row, const char *text,
 
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--lab", "LAB", grade.lab, "use the tests of this lab"),
-    OPT_OUTPUT("FOLDER", "the folder for the results, and for copies of the "
-                         "program and the plug-ins"),
+    OPT_OUTPUT_FOLDER("FOLDER",
+                      "the folder for the results, and for copies of the "
+                      "program and the plug-ins"),
     OPT_SEED("the first seed (default 1)"),
     OPT_NUMBER("--seeds", "K", seeds, 1, PLAN_SEEDS_MAX,
                "the number of seeds (default 1)"),
@@ -251,7 +256,8 @@ static const struct option_row option_rows[] = OPT_LIST(
              "stop after the first shard with a failure"),
     OPT_FLAG("--plan-only", sweep.plan_only,
              "create the folder, but run nothing"),
-    OPT_WRITES("--json", "PATH", json_path, "write the report there"),
+    OPT_WRITES_FILE("--json", "PATH", json_path, report_kind,
+                    "write the report there"),
     OPT_FLAG("--verbose", verbose, "list all causes of failures"));
 
 const struct command command_sweep = {

@@ -1,7 +1,6 @@
 /* cmd_view.c - raftlab view: shows what is on a tape.
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
-#include "tester/util/files.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -27,25 +26,45 @@ static void write_json(struct tape *tape, FILE *to)
     json_write(tape, to); /* an error stays in the stream */
 }
 
-static writer writer_of(const char *format)
+/* Each pattern must tell our export from a file of the other tool's own. */
+static const struct file_kind
+    perfetto_kind = {"an export for Perfetto",
+                     .begins = "{\"displayTimeUnit\":\"ms\",\"traceEvents\":*"},
+    shiviz_kind = {"an export for ShiViz", .begins = "(?<time>\\d+)us *"},
+    edn_kind = {"an export for Jepsen",
+                .begins = "{:index 0, :time *, :step \"*"},
+    etcd_kind = {"an export for etcd",
+                 .begins = "{\"tag\":\"trace\",\"event\":*"};
+
+static const struct format {
+    const char *name;
+    writer write;
+    const struct file_kind *kind;
+} formats[] = {
+    {"html", write_html, &page_kind},
+    {"json", write_json, &trace_kind},
+    {"perfetto", export_perfetto, &perfetto_kind},
+    {"shiviz", export_shiviz, &shiviz_kind},
+    {"edn", export_edn, &edn_kind},
+    {"etcd", export_etcd, &etcd_kind},
+};
+
+/* NULL: --format names none. */
+static const struct format *format_of(const struct options *options)
 {
-    static const struct {
-        const char *name;
-        writer write;
-    } formats[] = {
-        {"html", write_html},          {"json", write_json},
-        {"perfetto", export_perfetto}, {"shiviz", export_shiviz},
-        {"edn", export_edn},           {"etcd", export_etcd},
-    };
+    const char *name = options->format ? options->format : "html";
     for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
-        if (strcmp(format, formats[i].name) == 0) {
-            return formats[i].write;
+        if (strcmp(name, formats[i].name) == 0) {
+            return &formats[i];
         }
     }
-    complain(
-        "--format takes html, json, perfetto, shiviz, edn or etcd, not '%s'",
-        format);
     return NULL;
+}
+
+static const struct file_kind *kind_of_format(const struct options *options)
+{
+    const struct format *format = format_of(options);
+    return format ? format->kind : NULL;
 }
 
 /* Without a path: to standard output, whose errors main() tells. */
@@ -88,24 +107,26 @@ static int cmd_view(const struct options *options)
         complain("view takes one tape, as in: raftlab view run.tape");
         return STATUS_USAGE;
     }
-    if (path && file_is_same(path, options->names[0])) {
-        complain("-o '%s' is the tape itself: name another file", path);
+    const struct format *format = format_of(options);
+    if (!format) {
+        complain("--format takes html, json, perfetto, shiviz, edn or etcd, "
+                 "not '%s'",
+                 options->format);
         return STATUS_USAGE;
     }
-    writer write = writer_of(options->format ? options->format : "html");
-    if (!write) {
-        return STATUS_USAGE;
+    if (!path && format->kind == &page_kind) {
+        picture_path(options->names[0], ".tape", beside);
+        path = beside;
+        if (!outputs_claim(path, &page_kind, "-o")) {
+            return STATUS_USAGE;
+        }
     }
     struct tape *tape = tape_open(options->names[0], error, sizeof(error));
     if (!tape) {
         complain("%s", error);
         return STATUS_USAGE;
     }
-    if (!path && write == write_html) {
-        picture_path(options->names[0], ".tape", beside);
-        path = beside;
-    }
-    bool written = convert(tape, write, path);
+    bool written = convert(tape, format->write, path);
     if (written && path == beside) {
         print_code(tape_head(tape));
         printf("picture: %s\n", path);
@@ -115,7 +136,8 @@ static int cmd_view(const struct options *options)
 }
 
 static const struct option_row option_rows[] =
-    OPT_LIST(OPT_OUTPUT("PATH", "the file to write"),
+    OPT_LIST(OPT_OUTPUT("PATH", page_kind, "the file to write",
+                        .kind_for = kind_of_format),
              OPT_TEXT("--format", "FORMAT", format,
                       "html (the default), or one of those above"));
 

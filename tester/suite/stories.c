@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "tester/debug/shrink/story.h"
+#include "tester/debug/shrink/story_files.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/last_failure.h"
 #include "tester/util/text.h"
@@ -70,13 +71,16 @@ void stories_add(struct suite *suite, const struct tally *result)
         snprintf(stem, sizeof(stem), "%s/%s-%" PRIu64 "%s",
                  options->explain_path, text_base_name(result->test->name),
                  outcome->seed, options->settings.race ? "-race" : "");
-        tell(suite, result, stem, asked_s);
+        if (story_files_claim(stem, "--explain")) {
+            tell(suite, result, stem, asked_s);
+        }
     } else if (options->interactive && !suite->style->one_failure &&
                suite->look.terminal && !suite->explained &&
                outcome->steps <= UNASKED_STEPS_MAX) {
         char *folder = last_failure_folder();
         if (folder && access(folder, W_OK) == 0) {
             snprintf(stem, sizeof(stem), "%s/shrunk", folder);
+            story_files_avoid_inputs(stem);
             tell(suite, result, stem, unasked_s);
         }
         free(folder);

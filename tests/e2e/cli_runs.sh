@@ -78,7 +78,7 @@ run "$lab" test TestInitialElection2A TestBasicAgree2B --seeds 5 -j 2 \
     grep -q "\"version\": 2" "$scratch/five.json"
 fact "many seeds" $?
 
-echo old >"$scratch/grade.json"
+cp "$scratch/five.json" "$scratch/grade.json"
 run "$lab" grade 2 --points classic --seeds 1 --report "$scratch/grade.json"
 [ $status = 0 ] &&
     [ "$(last_line)" = "28 passed, 0 failed" ] &&

@@ -54,6 +54,7 @@ repeats() {
 
 # remembers <plug-in>: the last failure and its tape break the rule, too.
 remembers() {
+    rm -f last.tape
     expect 1 "$rule" raftlab replay --tape last.tape
     expect 1 "$rule" raftlab replay last.tape --impl "$1"
     has 'the same run as on the tape'

@@ -81,11 +81,13 @@ shows 1 'was committed; server . reported that' test TestStrictFigure8Committed 
 shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" --lab-state=warn
 
 # ---- Where it appears by itself; how far it gets there depends on the machine ----
+file=$scratch/report.json
 shows 1 "^  picture: $scratch/told/TestSwarmThree-1.html" \
     grade "${failing[@]}" --seeds 1 --explain "$scratch/told" --json "$file"
 grep -A 1 '^  the rule: ' "$out" | grep -qE '^  (shrunk to|a search finds)'
 fact "the story follows the rule" $?
 states '[.. | objects | select(.story and .picture)] | length == 1'
+file=$scratch/s.json
 shows 1 '^  shrink and draw it: .* shrink TestSwarmThree --seed 1 --impl ' replay "${failing[@]}"
 shows 1 '^TestSwarmThree, seed 1: fail' shrink -o "$file"
 "$lab" test "${failing[@]}" >"$out"

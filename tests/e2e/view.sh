@@ -31,7 +31,7 @@ count() {
 
 # Without its mistake, this page opens at the end of the run; mistakes.sh has the other case.
 draw eight run TestStrictFigure8 --impl ./old.so --no-diagnosis
-shows 2 'is the tape itself' view eight.tape -o ./eight.tape
+shows 2 'is an input of this command' view eight.tape -o ./eight.tape
 
 thorough || facts_exit
 

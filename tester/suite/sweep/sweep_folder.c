@@ -249,15 +249,18 @@ static bool fill(const char *folder, json_t *sources, const struct plan *plan)
     return copied;
 }
 
+/* The folder itself comes first. */
+static const char *const parts[] = {"", "bin", "plugins", "shards", "logs"};
+enum { PART_COUNT = sizeof(parts) / sizeof(parts[0]) };
+
 /* The lock only saves work: two sweeps at once would write the same results. So
  * a file system without locks will do. */
-static bool occupy(const char *folder)
+static bool occupy(const char *folder, mode_t mode)
 {
-    static const char *const parts[] = {"", "bin", "plugins", "shards", "logs"};
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+    for (size_t i = 0; i < PART_COUNT; i++) {
         char path[PATH_MAX];
         snprintf(path, sizeof(path), "%s/%s", folder, parts[i]);
-        if (mkdir(path, 0777) != 0 && errno != EEXIST) {
+        if (mkdir(path, mode) != 0 && errno != EEXIST) {
             complain("cannot make the folder %s: %s", path, strerror(errno));
             return false;
         }
@@ -274,17 +277,6 @@ static bool occupy(const char *folder)
     return true;
 }
 
-/* Do not scatter files among the user's, or replace their bin/raftlab. */
-static bool is_available(const char *folder)
-{
-    if (folder_count(folder) > 0 && !file_exists(folder, "shards") &&
-        !file_exists(folder, "plan.json")) {
-        complain("%s holds other files; name a new or empty folder", folder);
-        return false;
-    }
-    return true;
-}
-
 static bool read_plan(const char *folder, struct plan *plan)
 {
     char error[SWEEP_ERROR_BYTES];
@@ -293,6 +285,48 @@ static bool read_plan(const char *folder, struct plan *plan)
         return false;
     }
     return true;
+}
+
+/* A sweep that was stopped before it had a plan has left all its parts, and no
+ * result. */
+static bool is_half_made(const char *folder)
+{
+    char *shards = text_of("%s/shards", folder);
+    bool is = folder_count(shards) == 0;
+    free(shards);
+
+    for (size_t i = 0; is && i < PART_COUNT; i++) {
+        is = file_exists(folder, parts[i]);
+    }
+    return is;
+}
+
+/* Do not scatter files among the user's, or replace their bin/raftlab. */
+static bool is_available(const char *folder)
+{
+    if (file_exists(folder, "plan.json")) {
+        struct plan old;
+        if (!read_plan(folder, &old)) {
+            return false;
+        }
+        plan_release(&old);
+    } else if (folder_count(folder) > 0 && !is_half_made(folder)) {
+        complain("%s holds other files; name a new or empty folder", folder);
+        return false;
+    }
+    return true;
+}
+
+/* The copies are as private as the program and the plug-ins. */
+static mode_t mode_for_copies(json_t *sources)
+{
+    for (void *at = json_object_iter(sources); at;
+         at = json_object_iter_next(sources, at)) {
+        if (file_is_private(json_string_value(json_object_iter_value(at)))) {
+            return 0700;
+        }
+    }
+    return 0777;
 }
 
 static bool holds_same(const char *folder, const struct plan *plan)
@@ -326,7 +360,8 @@ static bool begin(const struct options *options, struct plan *plan)
         .sources = json_object(),
     };
     bool ready =
-        is_available(folder) && make_plan(&draft, plan) && occupy(folder) &&
+        is_available(folder) && make_plan(&draft, plan) &&
+        occupy(folder, mode_for_copies(draft.sources)) &&
         (file_exists(folder, "plan.json") ? holds_same(folder, plan)
                                           : fill(folder, draft.sources, plan));
     free(draft.selection.tests);
@@ -356,7 +391,7 @@ bool sweep_folder_open(const struct options *options, struct plan *plan)
     *plan = (struct plan){.json = NULL};
     bool ready = options->name_count > 0
                      ? begin(options, plan)
-                     : read_plan(folder, plan) && occupy(folder);
+                     : read_plan(folder, plan) && occupy(folder, 0777);
     if (ready && are_intact(folder, plan->program) &&
         are_intact(folder, plan->plugins)) {
         return true;

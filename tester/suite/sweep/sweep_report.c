@@ -10,6 +10,7 @@
 #include "tester/labs/registry.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/code_ran.h"
+#include "tester/run/setup/file_kinds.h"
 #include "tester/suite/sweep/sweep_shard.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/new_file.h"
@@ -217,10 +218,24 @@ static bool write_report(const char *path, const struct merge *merge)
     return written;
 }
 
+/* The caller frees it. */
+static char *report_path(const struct options *options, const char *folder)
+{
+    return options->json_path ? lab_xstrdup(options->json_path)
+                              : text_of("%s/report.json", folder);
+}
+
+bool sweep_report_claim(const struct options *options, const char *folder)
+{
+    char *path = report_path(options, folder);
+    bool is_claimed = outputs_claim(path, &report_kind, "--json");
+    free(path);
+    return is_claimed;
+}
+
 int sweep_report(const struct options *options, const char *folder,
                  const struct merge *merge)
 {
-    char path[PATH_MAX];
     struct page page = {merge, folder, options->verbose ? SIZE_MAX : SHOWN};
     printf("%-10s %9s %8s %9s  %-10s %-8s  %s\n", "verdict", "passed", "failed",
            "missing", "policy", "hash", "plug-in");
@@ -232,9 +247,9 @@ int sweep_report(const struct options *options, const char *folder,
     if (merge->missing > 0) {
         print_missing(&page, options);
     }
-    snprintf(path, sizeof(path), "%s/report.json", folder);
-    bool written =
-        write_report(options->json_path ? options->json_path : path, merge);
+    char *path = report_path(options, folder);
+    bool written = write_report(path, merge);
+    free(path);
     print_code(options, merge->plan);
     print_total(merge);
     if (!written) {

@@ -20,10 +20,14 @@
 
 enum { NOT_NOTED = 0 };
 
+static uint64_t hash_after(uint64_t hash, struct bytes part)
+{
+    return part.data ? XXH64(part.data, part.size, hash) : XXH64("", 0, hash);
+}
+
 static uint64_t hash_of(const struct saved *saved)
 {
-    uint64_t hash = XXH64(saved->state.data, saved->state.size, 0);
-    hash = XXH64(saved->snapshot.data, saved->snapshot.size, hash);
+    uint64_t hash = hash_after(hash_after(0, saved->state), saved->snapshot);
     return htole64(hash == NOT_NOTED ? 1 : hash);
 }
 

@@ -12,6 +12,7 @@
 #include "tester/cluster/tape/head.h"
 #include "tester/cluster/tape/write.h"
 #include "tester/util/new_file.h"
+#include "tester/util/outputs.h"
 #include "tester/util/text.h"
 
 /* ---- The code that ran --------------------------------------------------*/
@@ -60,26 +61,6 @@ static char *tape_path(const struct ended_run *ended, uint64_t hash)
                    hash >> 40);
 }
 
-/* Would a tape at this path replace something other than a tape? Devices,
- * pipes and empty files hold nothing that could be lost. */
-static bool has_other_file(const char *path)
-{
-    struct stat about;
-    if (stat(path, &about) != 0 || !S_ISREG(about.st_mode) ||
-        about.st_size == 0) {
-        return false;
-    }
-
-    char begins[sizeof(TAPE_MAGIC)] = "";
-    FILE *file = fopen(path, "re");
-    bool is_tape = file && fgets(begins, sizeof(begins), file) &&
-                   strcmp(begins, TAPE_MAGIC) == 0;
-    if (file) {
-        fclose(file);
-    }
-    return !is_tape;
-}
-
 /* Returns 0, or an errno. */
 static int keep_tape(const struct ended_run *ended,
                      const struct raftlab_result *result, const char *path)
@@ -119,18 +100,15 @@ static void put_tape(struct text *text, const struct ended_run *ended,
         return;
     }
 
+    static const struct file_kind tape = {"a tape", .begins = TAPE_MAGIC "*"};
     char *path = tape_path(ended, result->hash);
-    if (has_other_file(path)) {
+    int error = 0;
+    if (!file_kind_may_replace(&tape, path)) {
         text_put(text,
-                 "\nits tape was not written, because %s is no tape; name "
-                 "another file",
+                 "\nits tape is not kept, because %s is another kind of "
+                 "file; choose another name",
                  path);
-        free(path);
-        return;
-    }
-
-    int error = keep_tape(ended, result, path);
-    if (error != 0) {
+    } else if ((error = keep_tape(ended, result, path)) != 0) {
         text_put(text, "\nits tape cannot be written to %s: %s", path,
                  strerror(error));
     } else if (code_has(ended->code, ORIGIN_PROGRAM)) {

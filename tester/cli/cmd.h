@@ -57,7 +57,6 @@ bool option_names_file(const struct option_row *row);
 /* The command must claim each file that it may replace there: util/outputs.h. */
 #define OPT_WRITES_FOLDER(word, what, member, ...) \
     OPT_CUSTOM(word, what, store_output, __VA_ARGS__, OPT_FIELD(member))
-#define OPT_WRITES OPT_WRITES_FOLDER /* for rows that name no kind yet */
 #define OPT_NUMBER(word, what, member, from, to, ...) \
     OPT_CUSTOM(word, what, store_number, __VA_ARGS__, OPT_FIELD(member), \
         .size = sizeof(((struct options *)0)->member), .least = (from), .most = (to))

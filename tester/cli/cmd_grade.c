@@ -8,6 +8,8 @@
 #include "tester/run/setup/last_failure.h"
 #include "tester/util/text.h"
 
+static const char usual_report[] = "report.json";
+
 static int grade_all(struct terms *terms, const json_t *standing)
 {
     last_failure_forget();
@@ -31,6 +33,12 @@ static int cmd_grade(const struct options *options)
         return STATUS_USAGE;
     }
 
+    bool names_no_report = !options->json_path && !options->grade.out;
+    if (names_no_report &&
+        !outputs_claim(usual_report, &report_kind, "--report")) {
+        return STATUS_USAGE;
+    }
+
     struct terms terms;
     struct records records = {.roster = {.layout = LAYOUT_PLAIN}};
     const struct student *student = records_add_path(&records, options->impl);
@@ -38,8 +46,8 @@ static int cmd_grade(const struct options *options)
 
     if (terms_open(&terms, options) &&
         records_read_one(&records, &terms, student)) {
-        if (!options->json_path && !options->grade.out) {
-            terms.options.json_path = "report.json";
+        if (names_no_report) {
+            terms.options.json_path = usual_report;
         }
         terms.remembers = true;
 
@@ -62,7 +70,7 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--race-impl", "PATH", race_impl,
              "if --impl is a plug-in: its sources or an instrumented build, "
              "for the check for races"),
-    OPT_WRITES(
+    OPT_WRITES_FOLDER(
         "-o", "FOLDER", grade.out,
         "write all reports there; FOLDER/student is what the student may "
         "see. Without this, the report is report.json",

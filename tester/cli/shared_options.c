@@ -106,9 +106,10 @@ const struct option_row watch_options[] = OPT_LIST(
     OPT_TEXT("--log", "TOPICS", log_topics,
              "print these topics, such as net,state or all; with several runs, "
              "only for those that fail"),
-    OPT_WRITES("--tape", "PATH", tape_path,
-               "record every event of a single run"),
-    OPT_WRITES("--trace", "PATH", trace_path, "record them as lines of JSON"),
+    OPT_WRITES_FILE("--tape", "PATH", tape_path, tape_kind,
+                    "record every event of a single run"),
+    OPT_WRITES_FILE("--trace", "PATH", trace_path, trace_kind,
+                    "record them as lines of JSON"),
     OPT_FLAG(
         "--verbose", verbose,
         "show every server and thread in a failure, and what the code printed"),
@@ -117,16 +118,16 @@ const struct option_row watch_options[] = OPT_LIST(
              "plug-in (docs/judge.md); doubles the CPU time"),
     OPT_ALSO(verify_option));
 
-const struct option_row report_options[] =
-    OPT_LIST(OPT_WRITES("--json", "PATH", json_path, "write a JSON report",
-                        .alias = "--report"),
-             OPT_WRITES("--explain", "DIR", explain_path,
-                        "shrink and draw one failure of each test into DIR"),
-             OPT_FLAG("--no-diagnosis", no_diagnosis,
-                      "save time by not repeating failing runs to diagnose "
-                      "them (docs/diagnosis.md)"),
-             OPT_FLAG("--coverage", coverage,
-                      "list the situations that the runs reached or missed"));
+const struct option_row report_options[] = OPT_LIST(
+    OPT_WRITES_FILE("--json", "PATH", json_path, report_kind,
+                    "write a JSON report", .alias = "--report"),
+    OPT_WRITES_FOLDER("--explain", "DIR", explain_path,
+                      "shrink and draw one failure of each test into DIR"),
+    OPT_FLAG("--no-diagnosis", no_diagnosis,
+             "save time by not repeating failing runs to diagnose "
+             "them (docs/diagnosis.md)"),
+    OPT_FLAG("--coverage", coverage,
+             "list the situations that the runs reached or missed"));
 
 const struct option_row lines_option[] =
     OPT_LIST(OPT_TEXT("--lines-impl", "PATH", lines_impl,

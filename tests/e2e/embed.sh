@@ -45,6 +45,9 @@ has '^warning: the majority behind a commit was not checked'
 expect 1 "^misused: .*linker's flags" env IMPL=build/plain/raft.so "$cases" kills
 expect 1 '^30 of 31 passed' env RAFTLAB_TAPE="$scratch/saves.tape" "$cases" carries_state 31
 shows 1 '^the same run as on the tape' replay "$scratch/saves.tape"
+echo 'int mine;' >"$scratch/mine.c"
+expect 1 'mine.c is another kind of file' env RAFTLAB_TAPE="$scratch/mine.c" "$cases" carries_state 31
+expect 0 '^int mine;$' cat "$scratch/mine.c"
 expect 2 '^raftlab: raftlab_heal\(\) was called outside of a run' "$cases" keeps_cluster
 expect 2 'outside of a run.* sim_run\(\)' "$cases" no_run
 thorough || facts_exit

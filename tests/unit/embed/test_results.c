@@ -226,7 +226,7 @@ START_TEST(a_tape_replaces_no_file_of_another_kind)
     struct raftlab_options options = usual_options();
     options.tape = "mine";
     expect(raftlab_run_raft(&options, give_up, NULL), RAFTLAB_FAILED,
-           is_replaced ? "raftlab why" : "mine is no tape");
+           is_replaced ? "raftlab why" : "mine is another kind");
 
     char now[64] = "";
     file = fopen("mine", "r");

@@ -106,4 +106,8 @@ for data in learner/build/cluster checkout/build/cluster-data; do
     holds 'without data, it removes the folder' make -s -C "$folder" clean
     holds 'which is gone' test ! -e "$folder/build"
 done
+holds 'a second Raft is built' make -s -C learner RAFT=election election.so
+touch learner/libmine.so
+holds 'make clean' make -s -C learner clean
+expect 0 '^learner/libmine.so$' sh -c 'echo learner/*.so'
 facts_end

@@ -66,6 +66,9 @@ struct lin_history *lin_read_untyped(const char *path, char *error,
  * operations, or an event or a field that may matter was skipped. */
 const char *lin_warning(const struct lin_history *history);
 
+/* Has any operation returned? If not, a check of the history proves nothing. */
+bool lin_has_result(const struct lin_history *history);
+
 /* lin_set_initial() for a history that was read, with the value as a user types
  * it: nil, 0 or text. If the history mixes numbers and strings of digits, "0"
  * with its quotes is the string. */

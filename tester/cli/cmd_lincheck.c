@@ -30,6 +30,7 @@ struct work {
     json_t *documents; /* --json: one for each file */
     FILE *explanations;
     int status;
+    bool has_empty_history;
     int at;         /* the file that is checked: 0, 1, ... */
     double began_s; /* when its check began */
     double drawn_s; /* when progress was drawn; 0: no progress is shown */
@@ -224,6 +225,7 @@ static void check(struct work *work, const char *path)
     if (result.verdict != LIN_LINEARIZABLE && work->status == STATUS_PASSED) {
         work->status = STATUS_FAILED;
     }
+    work->has_empty_history |= !lin_has_result(history);
     lin_result_release(&result);
     lin_history_free(history);
 }
@@ -308,7 +310,9 @@ static int cmd_lincheck(const struct options *options)
     fclose(work.explanations);
     fputs(text, stdout);
     free(text);
-    return work.status;
+    return work.status == STATUS_PASSED && work.has_empty_history
+               ? STATUS_NOT_APPLICABLE
+               : work.status;
 }
 
 static bool store_initial(const struct option_row *row, const char *text,
@@ -349,7 +353,8 @@ const struct command command_lincheck = {
              "cannot be linearized. It reads the formats of Jepsen, Knossos, "
              "Maelstrom and Porcupine as well as its own (docs/lincheck.md). "
              "FILE may be - for standard input. The exit status is 0 only if "
-             "all histories are linearizable.",
+             "all histories are linearizable, and 3 if one of them has no "
+             "result to check.",
     .options = option_rows,
     .run = cmd_lincheck,
 };

@@ -36,6 +36,7 @@ struct replay {
     struct results results;
     const char *impl;          /* absolute path of the plug-in */
     const struct taped *taped; /* NULL: a test */
+    bool has_diverged;         /* from that tape */
     struct fingerprint first;  /* --verify: of the fresh process */
     struct recording recording;
     struct recordable solution;
@@ -97,9 +98,9 @@ static void report(struct replay *replay, const struct runner_job *job,
     }
     result->outcomes[0].policy = job->run.settings.policy;
     results_add(&replay->results, result, &result->outcomes[0], verdict);
-    bool diverged =
+    replay->has_diverged =
         replay->taped && !taped_is_same(replay->taped, verdict->run.hash);
-    if (diverged && verdict->kind == VERDICT_TIMEOUT) {
+    if (replay->has_diverged && verdict->kind == VERDICT_TIMEOUT) {
         result->outcomes[0].kind = VERDICT_NOT_JUDGED;
     } else if (result->detailed) {
         callers_add(result->detailed, *job);
@@ -126,7 +127,7 @@ static void report(struct replay *replay, const struct runner_job *job,
     if (replay->taped) {
         taped_compare(replay->taped, verdict->run.hash, replay->impl);
     }
-    if (diverged) {
+    if (replay->has_diverged) {
         print_divergence(replay, verdict->kind);
     }
 }
@@ -159,8 +160,16 @@ static int end_replay(struct replay *replay)
     if (!recording_keep(&replay->recording)) {
         return STATUS_USAGE;
     }
-    return replay->results.failed + replay->results.not_judged > 0
-               ? STATUS_FAILED
+    if (replay->results.failed + replay->results.not_judged > 0) {
+        return STATUS_FAILED;
+    }
+
+    /* Another run than the one that failed does not show that the bug is gone.
+     */
+    struct code_ran code = results_code(&replay->results);
+    bool has_missed = replay->has_diverged && !replay->taped->has_passed;
+    return has_missed || replay->results.passed == 0 || code_ran_left_out(&code)
+               ? STATUS_NOT_APPLICABLE
                : STATUS_PASSED;
 }
 

@@ -45,7 +45,8 @@ static int report(const struct searching *search, struct new_file *file,
     searching_print(search);
     code_ran_print(options, &search->code);
     if (search->finding.failed == 0) {
-        return status;
+        return code_ran_left_out(&search->code) ? STATUS_NOT_APPLICABLE
+                                                : status;
     }
     bool is_regular = file->temporary != NULL;
     char *text = searching_scenario(search);

@@ -96,6 +96,7 @@ tar -xf $wrong/case-covert.json.tar -C moved
 tar --hard-dereference -cf twice.tar -C moved case.json scenario.json scenario.json
 shows 1 'NOT VALID: the files' appeal twice.tar --seal key
 shows 0 '^seal: valid' appeal $wrong/report.json --seal key
+shows 3 '^seal: not checked' appeal $wrong/report.json
 shows 1 'another key' appeal $wrong/report.json --seal rubric.json
 shows 0 '^confirmed' appeal $wrong/student/report.json --impl class/wrong "${terms[@]}"
 jq '.score = 4.5 | .tests[1].points_earned = 2' $wrong/student/report.json >forged.json

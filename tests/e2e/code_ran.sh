@@ -130,6 +130,12 @@ both.so $service            own       own       both.so
 same.so $service            reference reference the reference service and Raft
 EOF
 
+# A pass of the reference is none of the code that was named.
+for command in "test $raft --impl" "replay $raft --seed 1 --impl" "sweep $raft -o left-out"; do
+    read -ra words <<<"$command"
+    shows 3 'nothing in kv.so was tested' "${words[@]}" ./kv.so
+done
+
 # ---- Reports ----------------------------------------------------------------------
 
 # reports_name <folder> <text>

@@ -56,7 +56,7 @@ while read -r name mutant test seed steps says; do
         ([.steps[] | .clerk // (.from | strings | ltrimstr("clerk ") | tonumber)] | unique | . == [range(length)])'
     shows 1 'the same run as on the tape' replay "$scratch/s.tape" "${wrong[@]}"
     # A tape cannot repeat a check in another run, so the reference may end as not applicable.
-    shows 0 '^(pass|not applicable) ' replay "$scratch/s.tape" "${right[@]}" --trace "$trace"
+    shows 3 '^(pass|not applicable) ' replay "$scratch/s.tape" "${right[@]}" --trace "$trace"
 done <<'T'
 raft 01 TestFigure8Unreliable2C 1 3 1\. server . is elected leader
 kv 01 TestUnreliable3A 1 4 ^ +clerk . retries its append, which has already reached server

@@ -34,7 +34,7 @@ shrinks() {
     json_has "$scratch/s.json" ".steps | length == $3"
     shows 1 'the same run as on the tape' replay "$scratch/s.tape" --impl "$wrong"
     # A tape cannot repeat a check in another run, so look at the calls themselves.
-    shows 0 '^(pass|not applicable) ' replay "$scratch/s.tape" --trace "$scratch/events"
+    shows 3 '^(pass|not applicable) ' replay "$scratch/s.tape" --trace "$scratch/events"
     # shellcheck disable=SC2016 # variables of jq
     holds "all calls of the reference return" is_true_of_list \
         'map(select(.kind == "call")) as $calls | map(select(.kind == "return")) as $returns |

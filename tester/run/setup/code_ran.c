@@ -94,6 +94,12 @@ static void add_layers(char **text, const struct code_ran *code,
     }
 }
 
+bool code_ran_left_out(const struct code_ran *code)
+{
+    return code->name[0] != '\0' && code->given != 0 && code->used != 0 &&
+           (code->used & code->given) == 0;
+}
+
 char *code_ran_text(const struct code_ran *code)
 {
     bool is_named = code->name[0] != '\0';
@@ -116,7 +122,7 @@ char *code_ran_text(const struct code_ran *code)
         add_layers(&text, code, LAYER_RAFT);
     }
 
-    if (is_named && own == 0) {
+    if (code_ran_left_out(code)) {
         text_add(&text, "; nothing in %s was tested", code->name);
     }
     return text;

@@ -48,6 +48,9 @@ void code_ran_add_roles(struct code_ran *code, unsigned roles);
 struct code_ran code_ran_with(struct code_ran code,
                               const struct lab_test *test);
 
+/* Did the user name code, of which nothing has run? That is never a pass. */
+bool code_ran_left_out(const struct code_ran *code);
+
 /* A phrase such as "kvraft.c on the reference Raft"; the caller frees it. */
 char *code_ran_text(const struct code_ran *code);
 

@@ -15,6 +15,7 @@ bool taped_is(const char *name);
 struct taped {
     struct lab_test test;
     char hash[17];                       /* of the run on the tape */
+    bool has_passed;                     /* that run */
     char impl[256];                      /* the name of its plug-in */
     char raftlab[32];                    /* the version that recorded it */
     struct hash program_hash, impl_hash; /* empty: unknown */

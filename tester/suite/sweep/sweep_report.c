@@ -168,6 +168,17 @@ static bool has_layer_from(const json_t *code, const char *source)
            member_is(code, "service", source);
 }
 
+/* As code_ran_left_out(), by what the plan has kept. */
+static bool leaves_out_a_plugin(const struct plan *plan)
+{
+    bool does = false;
+    for (size_t i = 0; i < plan->plugin_count; i++) {
+        const json_t *code = plan_file(plan->plugins, i).code_ran;
+        does |= json_object_get(code, "name") && !has_layer_from(code, "own");
+    }
+    return does;
+}
+
 static void print_advice_for(const struct options *options,
                              const struct plan *plan)
 {
@@ -261,5 +272,7 @@ int sweep_report(const struct options *options, const char *folder,
     if (merge->missing > 0) {
         return STATUS_INCOMPLETE;
     }
-    return merge->total.passed > 0 ? STATUS_PASSED : STATUS_NOT_APPLICABLE;
+    return merge->total.passed > 0 && !leaves_out_a_plugin(merge->plan)
+               ? STATUS_PASSED
+               : STATUS_NOT_APPLICABLE;
 }

@@ -3,6 +3,7 @@
 #include "tester/cli/cmd.h"
 
 #include "tester/grade/class/records.h"
+#include "tester/grade/grade_folder.h"
 #include "tester/grade/grading.h"
 #include "tester/grade/retry.h"
 #include "tester/run/setup/last_failure.h"
@@ -45,7 +46,9 @@ static int cmd_grade(const struct options *options)
     int status;
 
     if (terms_open(&terms, options) &&
-        records_read_one(&records, &terms, student)) {
+        records_read_one(&records, &terms, student) &&
+        (!options->grade.out ||
+         grade_folder_is_usable(options->grade.out, &terms.rubric))) {
         if (names_no_report) {
             terms.options.json_path = usual_report;
         }

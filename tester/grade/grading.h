@@ -18,7 +18,8 @@ struct earlier_grade {
 
 /* Grade --impl, print the sheet, and write --report and --out, where
  * report.json appears last. standing (standing.h) and earlier may be NULL; the
- * runs of an earlier grade are not made again.
+ * runs of an earlier grade are not made again. The caller has checked that the
+ * grade may replace its files in --out (grade_folder.h).
  *
  * Returns the report, which the caller owns; that of a refused submission has
  * no score. NULL: grading failed, and a line says why. */

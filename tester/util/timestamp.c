@@ -12,6 +12,16 @@ enum { DAY = 86400 };
 
 static const char malformed[] = "must be " TIMESTAMP_FORM;
 
+/* The flaws of timestamp_only_misfits_zone(). */
+static const char skipped[] =
+    "was skipped when the clocks changed; write a time before or after that";
+static const char wrong_abbreviation[] =
+    "has an abbreviation that does not fit the zone on that date; leave it "
+    "out, or write an offset such as -05:00";
+static const char bare_abbreviation[] =
+    "must come with its zone as an offset such as -05:00, because an "
+    "abbreviation counts only within a named zone such as America/New_York";
+
 /* Newer Unicode locales put a narrow no-break space before AM and PM. */
 static const char *after_blanks(const char *at)
 {
@@ -190,8 +200,7 @@ time_t timestamp_add_days(time_t when, int days, const char *zone)
 static const char *in_named_zone(time_t clock, const char *zone,
                                  const char *abbreviation, time_t *when)
 {
-    const char *flaw = abbreviation[0] ? "does not fit the zone of --zone"
-                                       : "was skipped when the clocks changed";
+    const char *flaw = abbreviation[0] ? wrong_abbreviation : skipped;
     char *before = enter_zone(zone);
     for (int side = -DAY; flaw && side <= DAY; side += 2 * DAY) {
         struct tm near, local;
@@ -246,10 +255,17 @@ const char *timestamp_parse(const char *text, struct time_hints hints,
         return malformed;
     }
     if (!hints.zone || read_offset(hints.zone, &offset)) {
-        return "must come with its zone, as in -05:00; or name the zone, as in "
-               "--zone America/New_York";
+        return *at ? bare_abbreviation
+                   : "must come with its zone, as in -05:00; or name the zone, "
+                     "as in --zone America/New_York";
     }
     return in_named_zone(clock, hints.zone, at, when);
+}
+
+bool timestamp_only_misfits_zone(const char *flaw)
+{
+    return flaw == skipped || flaw == wrong_abbreviation ||
+           flaw == bare_abbreviation;
 }
 
 bool timestamp_read(const char *text, time_t *when)

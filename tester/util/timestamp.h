@@ -26,7 +26,11 @@ struct time_hints {
 const char *timestamp_parse(const char *text, struct time_hints hints,
                             time_t *when);
 
-/* The same without hints: the zone is required. */
+/* Is this result of timestamp_parse() about a time that has the right form, but
+ * that does not exist or has an abbreviation? Its words then name no option. */
+bool timestamp_only_misfits_zone(const char *flaw);
+
+/* timestamp_parse() without hints: the zone is required. */
 bool timestamp_read(const char *text, time_t *when);
 
 /* Is this an offset, UTC, or a name in the machine's time zone database? */

@@ -172,7 +172,12 @@ static void read_time(struct reader *r, const char *member, time_t *when)
 {
     const char *zone = r->rubric->zone;
     struct time_hints hints = {.zone = zone[0] ? zone : NULL};
-    if (timestamp_parse(reader_text(r, member, ""), hints, when)) {
+    const char *text = reader_text(r, member, "");
+    const char *flaw = timestamp_parse(text, hints, when);
+
+    if (timestamp_only_misfits_zone(flaw)) {
+        reader_wrong(r, member, "'%.64s' %s", text, flaw);
+    } else if (flaw) {
         reader_wrong(r, member, "must be %s",
                      hints.zone ? "a time, as in 2027-02-01 23:59"
                      : r->place ? TIMESTAMP_FORM

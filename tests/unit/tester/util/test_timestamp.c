@@ -29,7 +29,7 @@ static const struct {
     {"2027-11-07 01:30 EST", {york, NULL}, "2027-11-07T06:30:00Z"},
     {"2027-03-14 02:30", {york, NULL}, "skipped"},
     {"2027-02-01 21:04 PST", {york, NULL}, "does not fit"},
-    {"2027-02-01 21:04 CST", {0}, "with its zone"},
+    {"2027-02-01 21:04 CST", {0}, "with its zone as an offset"},
     {"2027-02-01 21:04", {0}, "with its zone"},
     {"2/1/2027 21:04Z", {0}, "day or the month"},
     {"27-02-01 21:04Z", {0}, "day or the month"},

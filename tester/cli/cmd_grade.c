@@ -76,7 +76,8 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_WRITES_FOLDER(
         "-o", "FOLDER", grade.out,
         "write all reports there; FOLDER/student is what the student may "
-        "see. Without this, the report is report.json",
+        "see. Only the files of an earlier grade are replaced. Without this, "
+        "the report is report.json",
         .alias = "--out"),
     OPT_ALSO(records_options),
     OPT_TEXT("--seal", "KEY", grade.key,

@@ -145,7 +145,8 @@ static bool must_wait(const struct exam *exam, const struct mark *mark)
     bool waits = blocker && blocker < mark && is_pending(exam, blocker);
     for (const struct mark *at = exam->sheet.marks;
          mark->item->only_races && at < mark; at++) {
-        waits |= at->item->gate && is_pending(exam, at); /* is_waived() */
+        waits |= at->item->gate && at->shown <= mark->shown &&
+                 is_pending(exam, at); /* is_waived() */
     }
     return waits;
 }
@@ -503,8 +504,8 @@ static struct group group_from(const struct exam *exam, struct mark *first)
     struct mark *next = first + 1;
 
     while (next < end && !first->over_budget && !next->over_budget &&
-           is_pending(exam, next) && !turn_of(exam, next)->waits &&
-           !turn_of(exam, next)->was_stopped &&
+           next->shown == first->shown && is_pending(exam, next) &&
+           !turn_of(exam, next)->waits && !turn_of(exam, next)->was_stopped &&
            go_together(first->item, next->item) &&
            is_in_order(next[-1].item, next->item) && !earlier_row(exam, next) &&
            !skip(exam, next)) {
@@ -558,6 +559,7 @@ bool exam_run(struct exam *exam)
     for (size_t i = 0; i < count; i++) {
         const struct mark *mark = &exam->sheet.marks[i];
         const json_t *row = row_with_same_runs(exam, mark);
+        exam->turns.at[i].stage = mark->shown;
         exam->turns.at[i].was_stopped = member_flag(row, "over_budget");
         exam->turns.at[i].least_ms = 1;
         exam->turns.at[i].earlier_ms =

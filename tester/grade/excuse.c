@@ -38,6 +38,29 @@ static bool is_within(const struct sheet *sheet, const struct mark *mark,
     return cheaper < limit;
 }
 
+bool excuse_depends_on_later(const struct sheet *sheet, const struct mark *mark)
+{
+    if (!wants_excuse(mark) || mark->item->excused_tests == EXCUSE_ALL ||
+        standing_accepts(sheet->standing, ACCEPT_INAPPLICABLE)) {
+        return false;
+    }
+
+    bool does = false;
+    for (size_t i = 0; i < sheet->rubric->count; i++) {
+        const struct mark *other = &sheet->marks[i];
+        does |=
+            other->shown > mark->shown && is_cheaper(other->item, mark->item);
+    }
+    return does;
+}
+
+const char *excuse_reason(const struct mark *mark)
+{
+    return mark->item->kind == ITEM_RACES
+               ? "is incomplete, because most of its runs failed early"
+               : "cannot be played with this solution";
+}
+
 void excuse_marks(struct sheet *sheet)
 {
     bool accepted = standing_accepts(sheet->standing, ACCEPT_INAPPLICABLE);
@@ -50,9 +73,7 @@ void excuse_marks(struct sheet *sheet)
             accepted || is_within(sheet, mark, mark->item->excused_tests);
         mark->possible = excused ? 0 : mark->item->points;
         snprintf(mark->why, sizeof(mark->why), "%s, and %s",
-                 mark->item->kind == ITEM_RACES
-                     ? "is incomplete, because most of its runs failed early"
-                     : "cannot be played with this solution",
+                 excuse_reason(mark),
                  excused ? "is not in the total"
                          : "earns nothing until the staff accept that");
     }

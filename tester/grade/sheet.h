@@ -21,6 +21,7 @@ struct capping_runs {
 
 struct mark {
     const struct item *item;
+    enum visibility shown; /* see rubric_shown() */
     /* Whoever runs the item fills in these: */
     uint64_t passed, failed, not_applicable, not_judged;
     struct capping_runs capping;

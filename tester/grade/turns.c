@@ -3,6 +3,7 @@
 #include "tester/grade/turns.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "base/assert.h"
 
@@ -10,11 +11,12 @@
  * tests of correct solutions would all have to begin again. */
 enum { FIRST_SHARES = 8 };
 
-/* Lower goes first. A regrade pays for all other tests before it looks whether
- * more time is left for those that were stopped. */
+/* Lower goes first. A regrade pays for all other tests of a stage before it
+ * looks whether more time is left for those that were stopped. */
 static int rank(const struct turn *turn)
 {
-    return (int)turn->round + (turn->was_stopped ? TURN_OVER : 0);
+    int in_stage = (int)turn->round + (turn->was_stopped ? TURN_OVER : 0);
+    return 2 * TURN_OVER * (int)turn->stage + in_stage;
 }
 
 struct turn *turns_next(const struct turns *turns)
@@ -48,7 +50,13 @@ static bool stays_stopped(const struct turns *turns, const struct turn *turn)
 bool turns_offer(struct turns *turns, const struct turn *turn)
 {
     LAB_ASSERT(turn->round != TURN_OVER);
+    LAB_ASSERT(turn->stage >= turns->stage);
     struct budget *budget = turns->budget;
+
+    if (turn->stage > turns->stage) {
+        turns->stage = turn->stage;
+        memset(turns->lost_ms, 0, sizeof(turns->lost_ms));
+    }
 
     if (turn->was_stopped && !turns->retries) {
         turns->retries = true;

@@ -8,7 +8,10 @@
  *     offers each of them all that is left.
  *   - A test that never ends takes nothing from the others, except that the
  *     second round divides what is left among all that were set aside.
- *   - No round takes more time than the budget. */
+ *   - No round takes more time than the budget.
+ *
+ * The tests of one stage have all their rounds before the next stage begins, so
+ * the time that they get does not depend on what later ones do. */
 #ifndef TESTER_GRADE_TURNS_H
 #define TESTER_GRADE_TURNS_H
 
@@ -19,6 +22,7 @@ enum turn_round { TURN_FIRST, TURN_EQUAL, TURN_REST, TURN_OVER };
 /* Of one test. The caller sets TURN_OVER when it has finished or is skipped. */
 struct turn {
     enum turn_round round;
+    unsigned stage;    /* it waits for no test of a later one */
     bool waits;        /* for another test, whose turns are not over */
     bool was_stopped;  /* in the grade that a regrade reuses */
     double least_ms;   /* it is known to cost this much */
@@ -30,7 +34,8 @@ struct turns {
     struct budget *budget;
     struct turn *at;
     size_t count;
-    double lost_ms[TURN_OVER]; /* in unfinished attempts, by round */
+    unsigned stage;            /* that has begun */
+    double lost_ms[TURN_OVER]; /* in its unfinished attempts, by round */
     bool retries;              /* the tests with was_stopped have begun */
     bool has_grown;            /* and more time is left for them than before */
 };

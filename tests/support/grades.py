@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""For tests/e2e/class.sh: makes archives, and reads reports as their consumers do.
+"""For tests/e2e/: makes archives, and reads reports as their consumers do.
 
 Usage: grades.py FUNCTION ARGUMENT...
 """
@@ -18,8 +18,9 @@ import jsonschema
 import junitparser
 
 
-def record(**members):
-    return {"type": "object", "properties": members, "required": list(members),
+def record(optional=(), **members):
+    return {"type": "object", "properties": members,
+            "required": [name for name in members if name not in optional],
             "additionalProperties": False}
 
 
@@ -30,12 +31,14 @@ def list_of(item):
 TEXT, NUMBER, WHOLE = {"type": "string"}, {"type": "number"}, {"type": "integer"}
 VISIBILITY = {"enum": ["hidden", "after_due_date", "after_published", "visible"]}
 PLAIN = {"const": "text"}  # any other would let a submission write markup
+ROW = {"name": TEXT, "output": TEXT, "visibility": VISIBILITY, "tags": list_of(TEXT)}
+SCORED = {"score": NUMBER, "max_score": NUMBER, "status": {"enum": ["passed", "failed"]}}
+# docs/specs.md in gradescope/autograder_samples: with a score at the top, rows need none.
 GRADESCOPE = record(
+    optional=["tests"],
     score=NUMBER, output=TEXT, output_format=PLAIN, test_output_format=PLAIN,
     stdout_visibility={"const": "hidden"}, extra_data={"type": "object"},
-    tests=list_of(record(name=TEXT, score=NUMBER, max_score=NUMBER, output=TEXT,
-                         status={"enum": ["passed", "failed"]},
-                         visibility=VISIBILITY, tags=list_of(TEXT))))
+    tests=list_of({"oneOf": [record(**ROW, **SCORED), record(optional=["tags"], **ROW)]}))
 POINTS = {"score": WHOLE, "max-score": WHOLE}
 CLASSROOM = record(
     schema={"const": "classroom50/result/v1"}, **POINTS,
@@ -48,6 +51,11 @@ def load(path, schema=True):
     content = json.loads(path.read_bytes())
     jsonschema.Draft7Validator(schema).validate(content)
     return content
+
+
+def conforms(*paths):
+    for path in paths:
+        load(Path(path), GRADESCOPE)
 
 
 def archives(folder, source):
@@ -83,6 +91,7 @@ def consume(out, *with_tap):
     with open(f"{out}/grades.csv", newline="", encoding="utf-8") as file:
         lines = list(csv.DictReader(file, strict=True))
     assert len(lines) == len(os.listdir(f"{out}/reports"))
+    conforms(*Path(out).glob("reports/*/results.json"))  # also those of refused uploads
     for line in (line for line in lines if line["score"]):
         folder = Path(out, "reports", line["submission"].lstrip("'"))
         report = load(folder / "report.json")
@@ -92,7 +101,7 @@ def consume(out, *with_tap):
         lost = [t["label"] for t in report["tests"] if t["points_earned"] < t["points"]]
         assert float(line["score"]) == gradescope["score"] == report["score"]
         assert abs(classroom["score"] - report["score"]) < 1
-        assert lost == [t["name"] for t in gradescope["tests"] if t["status"] == "failed"]
+        assert lost == [t["name"] for t in gradescope["tests"] if t.get("status") == "failed"]
         assert lost == [t["test-name"] for t in classroom["tests"] if not t["passed"]]
         assert lost == [t.name for t in suite if t.result] and suite.failures == len(lost)
         if folder.name in with_tap:

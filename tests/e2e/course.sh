@@ -31,6 +31,27 @@ mkdir -m 755 prepared
 expect 0 '^700 700 $' sh -c 'stat -c %a prepared third | tr "\n" " "'
 holds 'its rubric is the built-in one' diff <("$lab" rubric --course new) <("$lab" rubric "$root/rubrics/raft.json")
 
+# ---- A course is not overlooked ----
+
+rejects 'a course in new; add --course new, .* --rubrics built-in$' handout forgot
+rejects 'a course in new;' autograder forgot
+rejects 'a course in new;' handout forgot --check
+expect 2 'add --course \.,' env -C stored "$lab" handout "$scratch/forgot"
+expect 2 'add --course \.\.,' env -C stored/hidden "$lab" autograder "$scratch/forgot"
+holds 'nothing was written' test ! -e forgot
+shows 2 'forgot is not a handout' handout forgot --check --rubrics built-in
+mkdir -p only/rubric && cp "$root/examples/rubric/course.json" only/rubric
+expect 2 'forgot is not a handout' env -C only "$lab" handout forgot --check
+
+# ---- A deadline that has the right form is told what else is wrong ----
+
+mkdir timed
+for fault in '2027-03-14 02:30|was skipped' '2027-07-01 23:59 EST|has an abbreviation'; do
+    jq --arg due "${fault%|*}" '.zone = "America/New_York" | .labs.raft.deadline = $due' \
+        new/course.json >timed/course.json
+    rejects "\.labs\.raft\.deadline: '${fault%|*}' ${fault#*|}" rubric --course timed
+done
+
 # ---- The stored course. These hold whatever tests a release adds. ----
 
 shows 2 'has several labs; choose one with --lab: 0-warmup raft kvsrv1 lock$' rubric --course stored
@@ -140,7 +161,7 @@ cp "$root/tests/stages/raft/raft.c" made/raft
 shows 1 '^raft/try-this.json is a copy of behind.json, which is hidden' "${check[@]}"
 has '^notes has the secret of a rubric'
 has '^raft/raft.c has, of tests/'
-shows 2 'stored is not a handout' handout stored --check
+shows 2 'stored is not a handout' handout stored --check --course stored
 
 mv made/raft/try-this.json stored/students/raft && rm -r made
 shows 2 'would give something away; nothing is written' "${handout[@]}"

@@ -29,7 +29,7 @@ static __attribute__((format(printf, 2, 3))) bool wrong(struct course *course,
 /* It comes first, because a later format may have other members. */
 static bool check_format(struct course *course)
 {
-    static const char family[] = "raftlab-course/";
+    static const char family[] = COURSE_FAMILY;
     const char *format = member_text(course->top, "format");
     uint64_t version;
     if (text_begins_with(format, family) &&

@@ -8,7 +8,8 @@
 
 #include "tester/run/rubric/rubric.h"
 
-#define COURSE_FORMAT   "raftlab-course/1"
+#define COURSE_FAMILY   "raftlab-course/"
+#define COURSE_FORMAT   COURSE_FAMILY "1"
 #define COURSE_FILE     "course.json"
 #define COURSE_KEY_FILE "seal.key"
 
@@ -65,6 +66,11 @@ void course_warn(const struct course *course, const char *lab,
 /* The path of the course's signing key, for the caller to free. NULL: it has
  * none. */
 char *course_key(const char *folder);
+
+/* The relative path of a course that the user is in or beside: the working
+ * directory, a folder directly in it, or one above it. The caller frees the
+ * path. NULL: there is none; nothing is printed. Blocks on the disk. */
+char *course_nearby(void);
 
 /* For course_rubric(). False: rubric->error says which scenario is misplaced.
  */

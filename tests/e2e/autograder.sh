@@ -102,6 +102,7 @@ gradescope() {
     echo "{\"created_at\": \"${3:-2027-01-31}T14:22:32.365935-07:00\"}" \
         >"$home/submission_metadata.json"
     contained "$1" ./run_autograder
+    holds 'its results.json fits the schema' tests/support/grades.py conforms "$results"
 }
 
 score='(.score // ([.tests[].score] | add))'
@@ -141,8 +142,8 @@ for lacks in namespaces namespaces,landlock; do
     gradescope $lacks "$scratch/none.c"
     json_holds "what is no Raft earns 0" "$results" "$score == 0"
     gradescope $lacks README.md
-    json_holds "an upload without sources has no score" "$results" \
-        '(has("score") | not) and (.output | test("it has no .c file"))'
+    json_holds "an upload without sources is told why it has 0 points" "$results" \
+        '.score == 0 and (.output | test("it has no .c file"))'
 done
 
 # Where the script compiles, it must give the compiler the submission's headers too.

@@ -38,6 +38,14 @@ def public:
     | del(.secret, .seed) | only($names)
     | map_rows(select(.visibility == "visible"));
 
+# Deadlines are in UTC here, so their texts sort by time.
+def last_deadline: [rows.deadline] | max;
+
+def parts_due_earlier: last_deadline as $last | [.parts[] | select(any(.tests[]; (.deadline // $last) < $last)).name];
+
+# One upload is for one deadline. Whether earlier parts were on time, only earlier uploads can tell.
+def last_deadline_only: last_deadline as $last | map_rows(if .deadline < $last then del(.deadline) else . end);
+
 # Students practise without a deadline, and with all feedback.
 def practice: del(.files, .late_days, .grace_minutes) | map_rows(del(.deadline, .late_penalty, .feedback));
 

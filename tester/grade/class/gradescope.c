@@ -6,10 +6,13 @@
 #include <string.h>
 #include <yaml.h>
 
+#include "base/bytes.h"
 #include "base/text_file.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/matching.h"
-#include "tester/grade/standing.h"
+#include "tester/grade/formats.h"
+#include "tester/grade/lateness.h"
+#include "tester/grade/remarks.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
@@ -22,11 +25,18 @@
  *     submission_101:         level 1
  *       :created_at: ...      level 2
  *       :submitters:
- *       - :name: Ada Ash      level 4 */
+ *       - :name: Ada Ash      level 4
+ *       :results:
+ *         extra_data:
+ *           extension_s: ...  level 4 */
 enum { LEVELS = 5, DEPTH_MAX = 200, KEY_BYTES = 64 };
+
+/* In a standing, until it is known which parts the export is about. */
+#define UNPLACED_EXTENSION "gradescope_extension"
 
 struct walk {
     struct roster *roster;
+    bool has_failed; /* and a line says why */
     size_t depth;
     struct {
         bool is_mapping, has_key;
@@ -46,6 +56,22 @@ static struct student *current(const struct walk *walk)
     return roster_find(walk->roster, walk->levels[1].key);
 }
 
+static void on_extension(struct walk *walk, const char *text)
+{
+    enum { DIGITS_MAX = 10 };
+    size_t digits = strspn(text, "0123456789");
+    if (digits == 0 || digits > DIGITS_MAX || text[digits] != '\0') {
+        complain(GRADESCOPE_METADATA ": the " FORMAT_EXTENSION " of %s must be "
+                                     "a whole number of seconds; export the "
+                                     "submissions again",
+                 current(walk)->name);
+        walk->has_failed = true;
+        return;
+    }
+    member_set_number(current(walk)->standing, UNPLACED_EXTENSION,
+                      strtod(text, NULL));
+}
+
 static void on_scalar(struct walk *walk, const char *text)
 {
     size_t depth = walk->depth;
@@ -61,6 +87,10 @@ static void on_scalar(struct walk *walk, const char *text)
     } else if (depth == 4 && key_is(walk, 2, "submitters")) {
         const char *key = walk->levels[4].key;
         member_set_text(walk->submitter, key + (key[0] == ':'), text);
+    } else if (depth == 4 && key_is(walk, 2, "results") &&
+               key_is(walk, 3, "extra_data") &&
+               key_is(walk, 4, FORMAT_EXTENSION) && current(walk)) {
+        on_extension(walk, text);
     }
 }
 
@@ -124,13 +154,14 @@ bool gradescope_read_export(struct roster *roster, const char *path)
         .roster = roster, .submitter = json_object(), .anchors = json_object()};
     bool ended = false;
     yaml_parser_set_input_file(&parser, file);
-    for (yaml_event_t event; !ended && walk.depth < DEPTH_MAX &&
+    for (yaml_event_t event; !ended && !walk.has_failed &&
+                             walk.depth < DEPTH_MAX &&
                              yaml_parser_parse(&parser, &event);) {
         on_event(&walk, &event);
         ended = event.type == YAML_STREAM_END_EVENT;
         yaml_event_delete(&event);
     }
-    if (!ended) {
+    if (!ended && !walk.has_failed) {
         complain(GRADESCOPE_METADATA ":%zu: %s; export the submissions again",
                  parser.problem_mark.line + 1,
                  parser.problem ? parser.problem : "it is nested too deeply");
@@ -140,6 +171,76 @@ bool gradescope_read_export(struct roster *roster, const char *path)
     json_decref(walk.anchors);
     fclose(file);
     return ended;
+}
+
+/* ---- Its extensions -----------------------------------------------------*/
+
+/* An export is that of one assignment, and so of one deadline. */
+static bool is_due_now(const struct ledger *ledger, const struct item *item)
+{
+    return item->deadline != 0 && item->deadline == ledger->deadline;
+}
+
+/* A part such as "strict" has tests of several deadlines, which follow the
+ * parts that they need. */
+static void grant(const struct ledger *ledger, json_t *standing, time_t seconds)
+{
+    const struct rubric *rubric = ledger->rubric;
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (is_due_now(ledger, item) && !standing_due_with(rubric, item) &&
+            seconds > standing_get(standing, "extension", item->part)) {
+            standing_set(standing, "extension", item->part, seconds);
+        }
+    }
+}
+
+void gradescope_grant_extensions(const struct ledger *ledger)
+{
+    for (size_t i = 0; i < ledger->roster->student_count; i++) {
+        json_t *standing = ledger->roster->students[i]->standing;
+        grant(ledger, standing,
+              (time_t)member_number(standing, UNPLACED_EXTENSION));
+        json_object_del(standing, UNPLACED_EXTENSION);
+    }
+}
+
+static bool is_late_now(const struct ledger *ledger, const json_t *standing)
+{
+    const struct rubric *rubric = ledger->rubric;
+    struct lateness *late = lab_xcalloc(rubric->count + 1, sizeof(*late));
+    lateness_of_items(standing, rubric, late);
+
+    bool is = false;
+    for (size_t i = 0; i < rubric->count; i++) {
+        is |= is_due_now(ledger, &rubric->items[i]) && late[i].days > 0;
+    }
+    free(late);
+    return is;
+}
+
+void gradescope_remark_on_late_work(const struct ledger *ledger)
+{
+    const struct roster *roster = ledger->roster;
+    if (roster->layout != LAYOUT_GRADESCOPE) {
+        return;
+    }
+
+    json_t *names = json_array();
+    for (size_t i = 0; i < roster->student_count; i++) {
+        if (is_late_now(ledger, roster->students[i]->standing)) {
+            json_array_append_new(names, text_json(roster->students[i]->name));
+        }
+    }
+
+    if (json_array_size(names) > 0) {
+        remark_on_several(
+            REMARK_DOUBTFUL_TIME, names,
+            "this work is late, and Gradescope's export has an extension only "
+            "if raftlab's autograder has applied it; if you granted another, "
+            "run the autograder again and export, or use --extensions");
+    }
+    json_decref(names);
 }
 
 /* ---- One submission -----------------------------------------------------*/

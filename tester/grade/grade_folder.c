@@ -14,6 +14,16 @@
 
 /* ---- Kinds of files -----------------------------------------------------*/
 
+/* How the text about a refused upload has begun in every release. */
+#define REFUSAL "not graded, because of how it is packed: "
+
+/* A file that has the name of one of a grade's. */
+struct found {
+    const char *path;
+    struct bytes content;
+    const json_t *json; /* NULL: it is none */
+};
+
 static bool contains(struct bytes content, const char *text)
 {
     return memmem(content.data, content.size, text, strlen(text)) != NULL;
@@ -30,88 +40,91 @@ static bool is_stamped(const json_t *object)
     return text_begins_with(member_text(object, "program"), "raftlab ");
 }
 
-static bool is_report(const json_t *json)
+static bool is_report(const struct found *file)
 {
-    return member_is(json, "command", "grade");
+    return member_is(file->json, "command", "grade");
 }
 
-static bool is_feedback_json(const json_t *json)
+static bool is_feedback_json(const struct found *file)
 {
-    return is_stamped(json) && !json_object_get(json, "command");
+    return is_stamped(file->json) && !json_object_get(file->json, "command");
 }
 
 /* Up to version 0.9, that of a refused upload has no stamp. */
-static bool is_for_gradescope(const json_t *json)
+static bool is_for_gradescope(const struct found *file)
 {
-    return is_stamped(json_object_get(json, "extra_data")) ||
-           text_begins_with(member_text(json, "output"),
-                            "not graded, because of how it is packed: ");
+    return is_stamped(json_object_get(file->json, "extra_data")) ||
+           text_begins_with(member_text(file->json, "output"), REFUSAL);
 }
 
-static bool is_for_classroom(const json_t *json)
+static bool is_for_classroom(const struct found *file)
 {
-    return member_is(json, "schema", "classroom50/result/v1");
+    return member_is(file->json, "schema", "classroom50/result/v1");
 }
 
-static bool is_feedback(struct bytes content)
+/* An assistant's own text may begin with a score too, so it must have the title
+ * of the report that was written with it. */
+static bool is_feedback(const struct found *file)
 {
-    const char *text = (const char *)content.data;
-    const char *end = memchr(text, '\n', content.size);
-    char *line = text_of("%.*s", end ? (int)(end - text) : 0, text);
+    char *path =
+        text_of("%.*s%s", (int)(text_base_name(file->path) - file->path),
+                file->path, text_base_name(GRADE_FEEDBACK_JSON));
+    json_t *report = file_json(path);
+    char *title = text_of("%s: ", member_text(report, "title"));
 
-    bool is = fnmatch("*: [0-9]* of [0-9]* points", line, 0) == 0 ||
-              text_begins_with(line, "not graded, because of how it is") ||
-              text_begins_with(line, "not graded: raftlab ");
-    free(line);
+    bool is = (is_stamped(report) && begins_with(file->content, title)) ||
+              begins_with(file->content, REFUSAL) ||
+              begins_with(file->content, "not graded: raftlab ");
+    free(title);
+    json_decref(report);
+    free(path);
     return is;
 }
 
-static bool is_junit(struct bytes content)
+static bool is_junit(const struct found *file)
 {
-    return contains(content, "<property name=\"rubric-hash\"");
+    return contains(file->content, "<property name=\"rubric-hash\"");
 }
 
-static bool is_tap(struct bytes content)
+static bool is_tap(const struct found *file)
 {
-    return begins_with(content, "TAP version ") &&
-           contains(content, "\n  max_score: ");
+    return begins_with(file->content, "TAP version ") &&
+           contains(file->content, "\n  max_score: ");
 }
 
-static bool is_case(struct bytes content)
+static bool is_case(const struct found *file)
 {
-    return contains(content, "case.json") &&
-           contains(content, "\"program\": \"raftlab ");
+    return contains(file->content, "case.json") &&
+           contains(file->content, "\"program\": \"raftlab ");
 }
 
-static bool is_picture(struct bytes content)
+static bool is_picture(const struct found *file)
 {
-    return begins_with(content, "<!doctype html>") &&
-           contains(content, "<title>raftlab");
+    return begins_with(file->content, "<!doctype html>") &&
+           contains(file->content, "<title>raftlab");
 }
 
-/* A grade's file of this name passes one of the two checks. */
 struct kind {
     const char *name;
-    bool (*fits_json)(const json_t *json);
-    bool (*fits_bytes)(struct bytes content);
+    bool (*fits)(const struct found *file);
 };
 
-static const struct kind report_kind = {GRADE_REPORT, .fits_json = is_report};
+static const struct kind report_kind = {GRADE_REPORT, is_report};
 
 static const struct kind point_kinds[] = {
-    {GRADE_GRADESCOPE, .fits_json = is_for_gradescope},
-    {GRADE_CLASSROOM, .fits_json = is_for_classroom},
-    {GRADE_FEEDBACK, .fits_bytes = is_feedback},
-    {GRADE_JUNIT, .fits_bytes = is_junit},
-    {GRADE_TAP, .fits_bytes = is_tap},
-    {GRADE_FEEDBACK_JSON, .fits_json = is_feedback_json},
+    {GRADE_GRADESCOPE, is_for_gradescope},
+    {GRADE_CLASSROOM, is_for_classroom},
+    {GRADE_FEEDBACK, is_feedback},
+    {GRADE_JUNIT, is_junit},
+    {GRADE_TAP, is_tap},
+    {GRADE_FEEDBACK_JSON, is_feedback_json},
     {.name = NULL},
 };
 
 /* In these, the name of an item stands for the star. */
 static const struct kind case_kinds[] = {
-    {"case-*.tar", .fits_bytes = is_case},
-    {"case-*.html", .fits_bytes = is_picture},
+    {"case-*.tar", is_case},
+    {"case-*.html", is_picture},
     {.name = NULL},
 };
 static const char *const case_folders[] = {"", "/student", NULL};
@@ -127,11 +140,9 @@ static bool is_of_kind(const char *path, const struct kind *kind)
         return false;
     }
 
-    json_t *json = kind->fits_json ? json_loadb((const char *)content.data,
-                                                content.size, 0, NULL)
-                                   : NULL;
-    bool is =
-        kind->fits_json ? kind->fits_json(json) : kind->fits_bytes(content);
+    json_t *json =
+        json_loadb((const char *)content.data, content.size, 0, NULL);
+    bool is = kind->fits(&(struct found){path, content, json});
     json_decref(json);
     bytes_free(&content);
     return is;

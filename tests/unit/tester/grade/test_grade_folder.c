@@ -37,7 +37,7 @@ static const struct {
 
 /* What people and other programs put into files with such names. */
 static const char *const contents[] = {
-    "Good work, but you lose 2 of 10 points for style.\n",
+    "Style: 8 of 10 points\nGood work.\n",
     "{\"score\": 9, \"output\": \"by hand\", \"extra_data\": {}}",
     "{\"command\": \"test\", \"program\": \"raftlab 0.9\"}",
     "<?xml version=\"1.0\"?>\n<testsuites><testsuite/></testsuites>\n",

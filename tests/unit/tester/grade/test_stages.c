@@ -296,6 +296,10 @@ static const struct {
      "'A': [{'races': '$b'}, {'races': '$a', 'name': 'r'}, '$a', " LATER(
          "$b") "}]",
      .file = "'tests': [" THEN ", " NOW ", " NOW ", " THEN ", " THEN "]"},
+    {"and for the gate that decides whether it runs them",
+     "'A': [{'test': '$a', 'visibility': 'after_published', 'gate': '*'}, "
+     "'$b'], 'B': [{'races': '$b', 'only_races': true}]",
+     .file = "'tests': [" THEN ", " NOW ", " THEN ", " THEN "]"},
     {"an excuse that a cheaper test may take is left open",
      "'A': [{'test': '$a', 'points': 2}, " LATER("$b") "}]",
      "'score': 3, 'tests': [{'visibility': 'visible', 'max_score': null, "

@@ -30,11 +30,22 @@ static void print_part_totals(const struct rubric *rubric)
     json_decref(totals);
 }
 
+static void print_visibility(const struct item *item, enum visibility shown)
+{
+    if (item->visibility != VISIBLE) {
+        printf(", %s as '%s'", visibility_words[item->visibility], item->label);
+    }
+    if (shown != item->visibility) {
+        printf(", on Gradescope %s", visibility_words[shown]);
+    }
+}
+
 static void print_items(const struct rubric *rubric)
 {
     double points = 0;
     uint64_t runs = 0;
     bool hides = false;
+    enum visibility *shown = rubric_shown(rubric);
     printf("%-11s %6s %9s %-8s %s\n", "part", "points", "must pass", "feedback",
            "item");
     for (size_t i = 0; i < rubric->count; i++) {
@@ -54,10 +65,7 @@ static void print_items(const struct rubric *rubric)
         if (item->needs) {
             printf(", needs %s", item->needs);
         }
-        if (item->visibility != VISIBLE) {
-            printf(", %s as '%s'", visibility_words[item->visibility],
-                   item->label);
-        }
+        print_visibility(item, shown[i]);
         if (item->deadline) {
             printf(", due %s, %g %% off per day",
                    timestamp_text(item->deadline), 100 * item->late_penalty);
@@ -67,6 +75,7 @@ static void print_items(const struct rubric *rubric)
         runs += item_runs(item);
         hides |= !item_is_open(item);
     }
+    free(shown);
     print_part_totals(rubric);
     printf("%zu items, %" PRIu64 " runs, %.9g points\n", rubric->count, runs,
            points);

@@ -101,7 +101,7 @@ expect 0 '^FROM .*ubuntu:22.04 AS labs$' cat made/.devcontainer/Dockerfile
 expect 0 'Warning: .*gcc 11.*gcc 14' write 2.38 handout --course staff --machines native
 expect 0 '^FROM .*debian:13-slim AS labs$' cat made/.devcontainer/Dockerfile
 
-CC=gcc holds 'a handout without a course' write 2.34 handout --labs raft --machines native
+CC=gcc holds 'a handout without a course' write 2.34 handout --rubrics built-in --labs raft --machines native
 cp "$solution" made/raft
 expect 0 '^Hand in' make -s -C made/raft handin CC=gcc
 has_no Warning
@@ -116,7 +116,7 @@ CC=gcc shows 0 '^for the staff: ada .*gcc [0-9]+.*clang [0-9]+' "${batch[@]}" --
 padded() {
     head -c "$1M" /dev/urandom >noise
     printf '.section .noise,"R"\n.incbin "noise"\n' | cc -c -Wa,--noexecstack -xassembler -o noise.o - || return
-    CC="cc -Wl,$PWD/noise.o" write 2.34 autograder
+    CC="cc -Wl,$PWD/noise.o" write 2.34 autograder --rubrics built-in
 }
 
 course '"gcc 12"'
@@ -124,9 +124,9 @@ expect 0 'Gradescope is Ubuntu 24.04' write 2.38 autograder --course staff
 has '^Warning: .*gcc 12'
 json_has made/classroom50.json '.runtime["runs-on"] == "ubuntu-24.04"'
 if exhaustive; then
-    expect 0 'Gradescope is Ubuntu 26.04' write 2.41 autograder
+    expect 0 'Gradescope is Ubuntu 26.04' write 2.41 autograder --rubrics built-in
     json_has made/classroom50.json '.runtime["runs-on"] == "ubuntu-26.04"'
-    expect 2 'glibc 2.100' write 2.100 autograder
+    expect 2 'glibc 2.100' write 2.100 autograder --rubrics built-in
 fi
 
 expect 0 'debug information' padded 5

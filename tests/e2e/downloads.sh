@@ -67,7 +67,7 @@ submission_5:
   :created_at: 2027-02-03 18:04:00.000000000 -08:00
 END
 (cd gradescope && zip -qr ../gradescope.zip .)
-grades 0 '^submission_5,graded,8,.*,"Zoë Ash; Bo Birch",007,2027-02-04T02:04:00Z,,,$' gradescope.zip
+grades 0 '^submission_5,graded,8,.*,"Zoë Ash; Bo Birch",007,2027-02-04T02:04:00Z,,,"this work is late, ' gradescope.zip
 has 'is a download from Gradescope, with 1 submission$'
 say days.csv 'Email,Days\nZA@example.edu,1\n'
 grades 0 '^submission_5,graded,9,' gradescope --extensions days.csv

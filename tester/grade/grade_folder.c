@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "tester/run/setup/file_kinds.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -17,22 +18,14 @@
 /* How the text about a refused upload has begun in every release. */
 #define REFUSAL "not graded, because of how it is packed: "
 
-/* A file that has the name of one of a grade's. */
-struct found {
-    const char *path;
+static bool contains(const char *path, const char *text)
+{
+    enum { BYTES_MAX = 1 << 30 };
     struct bytes content;
-    const json_t *json; /* NULL: it is none */
-};
-
-static bool contains(struct bytes content, const char *text)
-{
-    return memmem(content.data, content.size, text, strlen(text)) != NULL;
-}
-
-static bool begins_with(struct bytes content, const char *text)
-{
-    return content.size >= strlen(text) &&
-           memcmp(content.data, text, strlen(text)) == 0;
+    bool does = file_read(path, BYTES_MAX, &content) &&
+                memmem(content.data, content.size, text, strlen(text));
+    bytes_free(&content);
+    return does;
 }
 
 static bool is_stamped(const json_t *object)
@@ -40,129 +33,117 @@ static bool is_stamped(const json_t *object)
     return text_begins_with(member_text(object, "program"), "raftlab ");
 }
 
-static bool is_report(const struct found *file)
+static bool is_feedback_json(const char *path)
 {
-    return member_is(file->json, "command", "grade");
-}
-
-static bool is_feedback_json(const struct found *file)
-{
-    return is_stamped(file->json) && !json_object_get(file->json, "command");
+    json_t *json = file_json(path);
+    bool is = is_stamped(json) && !json_object_get(json, "command");
+    json_decref(json);
+    return is;
 }
 
 /* Up to version 0.9, that of a refused upload has no stamp. */
-static bool is_for_gradescope(const struct found *file)
+static bool is_for_gradescope(const char *path)
 {
-    return is_stamped(json_object_get(file->json, "extra_data")) ||
-           text_begins_with(member_text(file->json, "output"), REFUSAL);
+    json_t *json = file_json(path);
+    bool is = is_stamped(json_object_get(json, "extra_data")) ||
+              text_begins_with(member_text(json, "output"), REFUSAL);
+    json_decref(json);
+    return is;
 }
 
-static bool is_for_classroom(const struct found *file)
+static bool is_for_classroom(const char *path)
 {
-    return member_is(file->json, "schema", "classroom50/result/v1");
+    json_t *json = file_json(path);
+    bool is = member_is(json, "schema", "classroom50/result/v1");
+    json_decref(json);
+    return is;
 }
 
 /* An assistant's own text may begin with a score too, so it must have the title
  * of the report that was written with it. */
-static bool is_feedback(const struct found *file)
+static bool is_feedback(const char *path)
 {
-    char *path =
-        text_of("%.*s%s", (int)(text_base_name(file->path) - file->path),
-                file->path, text_base_name(GRADE_FEEDBACK_JSON));
-    json_t *report = file_json(path);
+    char *beside = text_of("%.*s%s", (int)(text_base_name(path) - path), path,
+                           text_base_name(GRADE_FEEDBACK_JSON));
+    json_t *report = file_json(beside);
     char *title = text_of("%s: ", member_text(report, "title"));
 
-    bool is = (is_stamped(report) && begins_with(file->content, title)) ||
-              begins_with(file->content, REFUSAL) ||
-              begins_with(file->content, "not graded: raftlab ");
+    struct bytes content;
+    const char *text =
+        file_read(path, SIZE_MAX, &content) ? (const char *)content.data : "";
+    bool is = (is_stamped(report) && text_begins_with(text, title)) ||
+              text_begins_with(text, REFUSAL) ||
+              text_begins_with(text, "not graded: raftlab ");
+
+    bytes_free(&content);
     free(title);
     json_decref(report);
-    free(path);
+    free(beside);
     return is;
 }
 
-static bool is_junit(const struct found *file)
+static bool is_junit(const char *path)
 {
-    return contains(file->content, "<property name=\"rubric-hash\"");
+    return contains(path, "<property name=\"rubric-hash\"");
 }
 
-static bool is_tap(const struct found *file)
+static bool is_tap(const char *path)
 {
-    return begins_with(file->content, "TAP version ") &&
-           contains(file->content, "\n  max_score: ");
+    return contains(path, "TAP version ") && contains(path, "\n  max_score: ");
 }
 
-static bool is_case(const struct found *file)
+static bool is_case(const char *path)
 {
-    return contains(file->content, "case.json") &&
-           contains(file->content, "\"program\": \"raftlab ");
+    return contains(path, "case.json") &&
+           contains(path, "\"program\": \"raftlab ");
 }
 
-static bool is_picture(const struct found *file)
-{
-    return begins_with(file->content, "<!doctype html>") &&
-           contains(file->content, "<title>raftlab");
-}
-
-struct kind {
+struct place {
     const char *name;
-    bool (*fits)(const struct found *file);
+    const struct file_kind *kind;
 };
 
-static const struct kind report_kind = {GRADE_REPORT, is_report};
+#define KIND(words, test) (&(const struct file_kind){words, .fits = (test)})
 
-static const struct kind point_kinds[] = {
-    {GRADE_GRADESCOPE, is_for_gradescope},
-    {GRADE_CLASSROOM, is_for_classroom},
-    {GRADE_FEEDBACK, is_feedback},
-    {GRADE_JUNIT, is_junit},
-    {GRADE_TAP, is_tap},
-    {GRADE_FEEDBACK_JSON, is_feedback_json},
+static const struct place point_places[] = {
+    {GRADE_GRADESCOPE, KIND("Gradescope's results", is_for_gradescope)},
+    {GRADE_CLASSROOM, KIND("Classroom 50's result", is_for_classroom)},
+    {GRADE_FEEDBACK, KIND("the feedback", is_feedback)},
+    {GRADE_JUNIT, KIND("a JUnit report", is_junit)},
+    {GRADE_TAP, KIND("a TAP report", is_tap)},
+    {GRADE_FEEDBACK_JSON, KIND("a student's report", is_feedback_json)},
     {.name = NULL},
 };
 
 /* In these, the name of an item stands for the star. */
-static const struct kind case_kinds[] = {
-    {"case-*.tar", is_case},
-    {"case-*.html", is_picture},
+static const struct place case_places[] = {
+    {"case-*.tar", KIND("a case", is_case)},
+    {"case-*.html", &page_kind},
     {.name = NULL},
 };
 static const char *const case_folders[] = {"", "/student", NULL};
 
-/* A grade writes no links, and no empty files. */
-static bool is_of_kind(const char *path, const struct kind *kind)
+/* A grade writes nothing else, so a link or a folder is the user's. */
+static bool is_regular_or_missing(const char *path)
 {
-    enum { BYTES_MAX = 1 << 30 };
     struct stat status;
-    struct bytes content;
-    if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode) ||
-        status.st_size == 0 || !file_read(path, BYTES_MAX, &content)) {
-        return false;
-    }
-
-    json_t *json =
-        json_loadb((const char *)content.data, content.size, 0, NULL);
-    bool is = kind->fits(&(struct found){path, content, json});
-    json_decref(json);
-    bytes_free(&content);
-    return is;
+    return lstat(path, &status) != 0 || S_ISREG(status.st_mode);
 }
 
 /* ---- Checking -----------------------------------------------------------*/
 
-/* Takes over the path. An empty file, as a crash may leave one, has nothing to
- * lose. Where the path cannot be examined, writing will fail and say why. */
-static bool may_replace(char *path, const struct kind *kind)
+/* Takes over the path. */
+static bool may_replace(char *path, const struct file_kind *kind)
 {
-    struct stat status;
-    bool may = lstat(path, &status) != 0 ||
-               (S_ISREG(status.st_mode) && status.st_size == 0) ||
-               is_of_kind(path, kind);
+    bool may = is_regular_or_missing(path);
     if (!may) {
-        complain("--out would replace %s, which is not from an earlier grade; "
-                 "move it, or name another folder",
-                 path);
+        complain(
+            "--out would replace %s, which is not a plain file; move it, or "
+            "name another folder",
+            path);
     }
+
+    may = may && outputs_claim(path, kind, "--out");
     free(path);
     return may;
 }
@@ -171,13 +152,13 @@ static bool may_replace_cases(const char *out, const struct item *item)
 {
     bool may = true;
     for (const char *const *folder = case_folders; *folder; folder++) {
-        for (const struct kind *kind = case_kinds; may && kind->name; kind++) {
-            const char *star = strchr(kind->name, '*');
+        for (const struct place *at = case_places; may && at->name; at++) {
+            const char *star = strchr(at->name, '*');
             LAB_ASSERT(star);
             may = may_replace(text_of("%s%s/%.*s%s%s", out, *folder,
-                                      (int)(star - kind->name), kind->name,
+                                      (int)(star - at->name), at->name,
                                       item->name, star + 1),
-                              kind);
+                              at->kind);
         }
     }
     return may;
@@ -201,8 +182,8 @@ bool grade_folder_is_usable(const char *out, const struct rubric *rubric)
 {
     bool is = has_room_for_student(out) &&
               may_replace(text_of("%s/" GRADE_REPORT, out), &report_kind);
-    for (const struct kind *kind = point_kinds; is && kind->name; kind++) {
-        is = may_replace(text_of("%s/%s", out, kind->name), kind);
+    for (const struct place *at = point_places; is && at->name; at++) {
+        is = may_replace(text_of("%s/%s", out, at->name), at->kind);
     }
     for (size_t i = 0; is && i < rubric->count; i++) {
         is = may_replace_cases(out, &rubric->items[i]);
@@ -226,8 +207,10 @@ static void remove_cases(char *folder)
     for (int i = 0; i < listing.count; i++) {
         const char *name = listing.entries[i]->d_name;
         char *path = text_of("%s/%s", listing.path, name);
-        for (const struct kind *kind = case_kinds; kind->name; kind++) {
-            if (fnmatch(kind->name, name, 0) == 0 && is_of_kind(path, kind)) {
+        for (const struct place *at = case_places; at->name; at++) {
+            if (fnmatch(at->name, name, 0) == 0 &&
+                is_regular_or_missing(path) &&
+                file_kind_may_replace(at->kind, path)) {
                 unlink(path);
             }
         }
@@ -246,7 +229,7 @@ void grade_folder_clear(const char *out)
 
 void grade_folder_withdraw(const char *out)
 {
-    for (const struct kind *kind = point_kinds; kind->name; kind++) {
-        remove_file(out, kind->name);
+    for (const struct place *at = point_places; at->name; at++) {
+        remove_file(out, at->name);
     }
 }

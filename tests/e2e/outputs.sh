@@ -90,6 +90,16 @@ done
 mode_is 755 term
 mode_is 755 shared
 
+# Hidden tests stay private, also in a folder that is open.
+echo '{"seeds": 1, "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A", "visibility": "hidden"}]}]}' >hidden.json
+shows 0 '^total' grade --rubric hidden.json --impl ada --report staff.json
+mode_is 600 staff.json
+mkdir class prepared && cp -R ada class
+shows 0 '^1 graded' batch class --rubric hidden.json --out prepared
+holds 'all that a batch writes is closed' test -z "$(find prepared -mindepth 1 -maxdepth 1 -perm /007)"
+shows 0 '^1 graded' batch class --rubric hidden.json --out fresh
+mode_is 700 fresh
+
 # ---- make clean ------------------------------------------------------------------
 
 shows 0 'learner' new learner

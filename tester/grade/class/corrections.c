@@ -13,8 +13,9 @@
 #include "tester/util/text.h"
 
 /* A row is an object with its "correction" (standing.h), the "standing" to
- * which that belongs, its "place" and "label" for messages, and a "subject"
- * that is the same for the same standing, part and reason. */
+ * which that belongs, and its "place" and "label" for messages. Its "target" is
+ * the same for the same standing and part, and its "subject" if the reason is
+ * the same too. */
 
 /* ---- One row ------------------------------------------------------------*/
 
@@ -59,13 +60,15 @@ static void add_row(const struct reading *r, bool is_personal,
         json_pack("{s:o, s:O, s:o, s:s}", "correction", correction, "standing",
                   is_personal ? person->standing : reading_standing(r), "place",
                   text_json(place), "label", r->label);
-    char *subject =
-        text_of("%s\n%s\n%s\n%s", holder, member_text(correction, "part"),
-                member_text(correction, "accept"), reason);
+    char *target = text_of("%s\n%s", holder, member_text(correction, "part"));
+    char *subject = text_of("%s\n%s\n%s", target,
+                            member_text(correction, "accept"), reason);
+    json_object_set_new(row, "target", text_json(target));
     json_object_set_new(row, "subject", text_json(subject));
     json_array_append_new(r->collected, row);
 
     free(subject);
+    free(target);
     free(place);
     free(reason);
     free(holder);
@@ -256,28 +259,23 @@ static bool agrees_with_earlier(json_t *totals, const json_t *earlier)
     return true;
 }
 
-/* `scores` is a list of the rows that have set a score so far. */
+/* `scores` has, for each target, the row that has set its score. */
 static bool sets_no_second_score(json_t *row, json_t *scores)
 {
-    const json_t *correction = json_object_get(row, "correction");
-    if (!json_object_get(correction, "score")) {
+    if (!json_object_get(json_object_get(row, "correction"), "score")) {
         return true;
     }
 
-    for (size_t i = 0; i < json_array_size(scores); i++) {
-        const json_t *earlier = json_array_get(scores, i);
-        if (json_object_get(earlier, "standing") ==
-                json_object_get(row, "standing") &&
-            strcmp(member_text(json_object_get(earlier, "correction"), "part"),
-                   member_text(correction, "part")) == 0) {
-            complain("%s: %s already sets the score of '%s'; remove one of the "
-                     "two rows",
-                     member_text(row, "place"), member_text(earlier, "place"),
-                     member_text(row, "label"));
-            return false;
-        }
+    const json_t *earlier = json_object_get(scores, member_text(row, "target"));
+    if (earlier) {
+        complain("%s: %s already sets the score of '%s'; remove one of the two "
+                 "rows",
+                 member_text(row, "place"), member_text(earlier, "place"),
+                 member_text(row, "label"));
+        return false;
     }
-    json_array_append(scores, row);
+
+    json_object_set(scores, member_text(row, "target"), row);
     return true;
 }
 
@@ -293,7 +291,7 @@ static void apply(const json_t *row)
 /* `earlier` has the totals of the files before this one, and gains its own. */
 static bool merge_file(const json_t *rows, json_t *earlier, json_t *scores)
 {
-    json_t *totals = totals_of(rows), *own_scores = json_array();
+    json_t *totals = totals_of(rows), *own_scores = json_object();
     bool ok = agrees_with_earlier(totals, earlier);
 
     for (size_t i = 0; ok && i < json_array_size(rows); i++) {
@@ -314,7 +312,7 @@ static bool merge_file(const json_t *rows, json_t *earlier, json_t *scores)
 bool corrections_read(const struct ledger *ledger)
 {
     const struct decision_files *files = &ledger->options->grade.corrections;
-    json_t *earlier = json_object(), *scores = json_array();
+    json_t *earlier = json_object(), *scores = json_object();
     bool ok = true;
 
     for (int i = 0; ok && i < files->count; i++) {

@@ -94,6 +94,8 @@ mode_is 755 shared
 echo '{"seeds": 1, "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A", "visibility": "hidden"}]}]}' >hidden.json
 shows 0 '^total' grade --rubric hidden.json --impl ada --report staff.json
 mode_is 600 staff.json
+shows 0 '^total' grade --rubric hidden.json --impl ada --out shared
+mode_is 640 shared/report.json
 mkdir class prepared && cp -R ada class
 shows 0 '^1 graded' batch class --rubric hidden.json --out prepared
 holds 'all that a batch writes is closed' test -z "$(find prepared -mindepth 1 -maxdepth 1 -perm /007)"

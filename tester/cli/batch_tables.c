@@ -7,17 +7,26 @@
  * contents, so that a file loses that status when it is edited. */
 #include "tester/cli/batch_tables.h"
 
+#include <fnmatch.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "tester/grade/class/given_table.h"
 #include "tester/grade/class/moves.h"
 #include "tester/grade/class/out_folder.h"
+#include "tester/grade/class/records.h"
 #include "tester/grade/earlier.h"
+#include "tester/grade/remarks.h"
 #include "tester/util/append.h"
 #include "tester/util/files.h"
 #include "tester/util/hash.h"
 #include "tester/util/text.h"
+
+static bool names_table(const char *option)
+{
+    return fnmatch("--@(class|gradebook|submitted|extensions)", option,
+                   FNM_EXTMATCH) == 0;
+}
 
 /* ---- Files of earlier releases --------------------------------------------*/
 
@@ -32,8 +41,8 @@ static json_t *hash_of_table(const char *path)
     return hash;
 }
 
-void batch_tables_recall(const json_t *record, const char *path,
-                         struct options *options)
+static void recall_file(const json_t *record, const char *path,
+                        struct options *options)
 {
     const json_t *hashes = json_object_get(record, "old_tables");
     json_t *hash = json_array_size(hashes) > 0 ? hash_of_table(path) : NULL;
@@ -46,6 +55,16 @@ void batch_tables_recall(const json_t *record, const char *path,
     if (is_old) {
         words_add(&old_tables, lab_xstrdup(path));
         options->grade.old_tables = old_tables.at;
+    }
+}
+
+void batch_tables_recall(const json_t *record, const char *option,
+                         const char *value, struct options *options)
+{
+    if (names_table(option)) {
+        struct submitted split = records_split_submitted(value);
+        recall_file(record, split.when, options);
+        free(split.part);
     }
 }
 
@@ -117,6 +136,21 @@ static char *name_for_copy(const char *path, const struct decision_files *named,
     return name;
 }
 
+static bool have_same_content(const char *a, const char *b)
+{
+    struct bytes x = {NULL, 0}, y = {NULL, 0};
+    bool have = file_read(a, SIZE_MAX, &x) && file_read(b, SIZE_MAX, &y) &&
+                bytes_equal(x, y);
+    bytes_free(&x);
+    bytes_free(&y);
+    return have;
+}
+
+static bool has_lost_original(const struct corrections_file *file)
+{
+    return file->original && access(file->original, F_OK) != 0;
+}
+
 /* A pipe cannot be compared, so it is known by its name. */
 static bool is_file(const struct corrections_file *file, const char *path)
 {
@@ -133,6 +167,15 @@ static void add_named(const char *path, const struct decision_files *named,
         i++;
     }
 
+    /* Otherwise the copy of a renamed file would keep rows that it withdraws.
+     */
+    for (size_t k = 0; i == file_count && k < file_count; k++) {
+        if (has_lost_original(&files[k]) &&
+            have_same_content(files[k].path, path)) {
+            i = k;
+        }
+    }
+
     if (i == file_count) {
         char *copy = name_for_copy(path, named, folder);
         *APPEND_TO(files, file_count) = (struct corrections_file){.copy = copy};
@@ -144,16 +187,6 @@ static void add_named(const char *path, const struct decision_files *named,
     files[i].original = lab_xstrdup(path);
     files[i].path = path;
     files[i].is_named = true;
-}
-
-static bool have_same_content(const char *a, const char *b)
-{
-    struct bytes x = {NULL, 0}, y = {NULL, 0};
-    bool have = file_read(a, SIZE_MAX, &x) && file_read(b, SIZE_MAX, &y) &&
-                bytes_equal(x, y);
-    bytes_free(&x);
-    bytes_free(&y);
-    return have;
 }
 
 /* If the original differs from the copy, somebody has edited one of the two,
@@ -218,7 +251,7 @@ bool batch_tables_take_corrections(const json_t *record, const char *folder,
     for (size_t i = 0; i < file_count; i++) {
         all->at[all->count++] = files[i].path;
         if (!files[i].is_named) {
-            batch_tables_recall(record, files[i].path, options);
+            recall_file(record, files[i].path, options);
         }
     }
     return true;
@@ -229,6 +262,14 @@ bool batch_tables_keep_corrections(const char *out)
 {
     bool ok = true;
     for (size_t i = 0; ok && i < file_count; i++) {
+        if (!files[i].is_named && has_lost_original(&files[i])) {
+            remark(
+                REMARK_NOTE, NULL,
+                "%s is gone, but its rows still apply; to withdraw one, remove "
+                "it from the copy %s/%s",
+                files[i].original, out, files[i].copy);
+        }
+
         struct bytes content;
         if (file_read(files[i].path, SIZE_MAX, &content)) {
             ok = earlier_replace_copy(out, files[i].copy, "corrections",
@@ -241,8 +282,33 @@ bool batch_tables_keep_corrections(const char *out)
 
 /* ---- The new record -------------------------------------------------------*/
 
-void batch_tables_record(json_t *record)
+/* The batch is about to replace its own grade book, so the record must name the
+ * export that this file is or stands for. */
+static void name_exports(json_t *pairs, const char *out)
 {
+    for (size_t i = 0; i < json_array_size(pairs); i++) {
+        json_t *pair = json_array_get(pairs, i);
+        if (!names_table(json_string_value(json_array_get(pair, 0)))) {
+            continue;
+        }
+
+        const char *value = json_string_value(json_array_get(pair, 1));
+        struct submitted split = records_split_submitted(value);
+        char *lasting = given_table_lasting_path(split.when, out);
+        char *renamed =
+            text_of("%.*s%s", (int)(split.when - value), value, lasting);
+        json_array_set_new(pair, 1, text_json(renamed));
+
+        free(renamed);
+        free(lasting);
+        free(split.part);
+    }
+}
+
+void batch_tables_record(json_t *record, const char *out)
+{
+    name_exports(json_object_get(record, "options"), out);
+
     json_t *list = json_array(), *hashes = json_array();
     for (size_t i = 0; i < file_count; i++) {
         json_t *file = json_pack("{s:s}", "copy", files[i].copy);

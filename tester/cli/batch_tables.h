@@ -11,10 +11,11 @@
 
 #include "tester/run/setup/options.h"
 
-/* This file comes from the record. Add it to options->grade.old_tables if a
- * release before 0.10 has recorded it, and it is not known to have changed. */
-void batch_tables_recall(const json_t *record, const char *path,
-                         struct options *options);
+/* This option comes from the record. If it names a CSV file that a release
+ * before 0.10 has recorded, and that is not known to have changed, add the file
+ * to options->grade.old_tables. */
+void batch_tables_recall(const json_t *record, const char *option,
+                         const char *value, struct options *options);
 
 enum kept_corrections {
     KEPT_FOR_APPEAL,  /* take the copies that are there */
@@ -29,8 +30,10 @@ bool batch_tables_take_corrections(const json_t *record, const char *folder,
                                    enum kept_corrections use,
                                    struct options *options);
 
-/* After that, add the "correction_files" and "old_tables" to a new record. */
-void batch_tables_record(json_t *record);
+/* After that, and before the batch claims its folder, add the
+ * "correction_files" and "old_tables" to its record, and let that name the
+ * lasting place of each export (grade/class/given_table.h). */
+void batch_tables_record(json_t *record, const char *out);
 
 /* Write those copies into the folder. */
 bool batch_tables_keep_corrections(const char *out);

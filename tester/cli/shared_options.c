@@ -1,8 +1,12 @@
 /* shared_options.c - the options and help texts that several commands share.
  * Layer: tester/cli. See cmd.h. */
 #include "tester/cli/cmd.h"
+
+#include <string.h>
+
 #include "tester/cluster/harness/traits.h"
 #include "tester/grade/class/table_text.h"
+#include "tester/run/rubric/course.h"
 
 const struct option_row impl_option[] =
     OPT_LIST(OPT_TEXT("--impl", "PATH", impl,
@@ -157,12 +161,21 @@ const struct option_row course_option[] =
                       "use the labs, rubrics and key of your course "
                       "(docs/courses.md)"));
 
-const struct option_row rubric_options[] =
-    OPT_LIST(OPT_TEXT("--lab", "LAB", grade.lab,
-                      "use the rubric of this lab, such as raft or paxos"),
-             OPT_ALSO(course_option),
-             OPT_TEXT("--rubric", "FILE", grade.rubric,
-                      "use your own rubric (docs/rubrics.md)"));
+static bool store_rubric(const struct option_row *row, const char *text,
+                         struct options *options)
+{
+    options->grade.rubric = NULL;
+    return strcmp(text, RUBRIC_BUILT_IN) == 0 || store_text(row, text, options);
+}
+
+const struct option_row rubric_options[] = OPT_LIST(
+    OPT_TEXT("--lab", "LAB", grade.lab,
+             "use the rubric of this lab, such as raft or paxos"),
+    OPT_ALSO(course_option),
+    OPT_CUSTOM("--rubric", "FILE", store_rubric,
+               "use your own rubric (docs/rubrics.md); or " RUBRIC_BUILT_IN
+               ", to ignore a course that lies here",
+               OPT_FIELD(grade.rubric), OPT_GIVEN(grade.rubric_given)));
 
 const struct option_row terms_options[] = OPT_LIST(
     OPT_ALSO(rubric_options),

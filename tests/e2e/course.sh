@@ -38,6 +38,10 @@ rejects 'a course in new;' autograder forgot
 rejects 'a course in new;' handout forgot --check
 expect 2 'add --course \.,' env -C stored "$lab" handout "$scratch/forgot"
 expect 2 'add --course \.\.,' env -C stored/hidden "$lab" autograder "$scratch/forgot"
+mkdir uploads && echo '#error' >uploads/ada.c
+rejects 'a course in new; add --course new, .* --rubric built-in$' batch uploads --out forgot
+shows 0 '^1 graded' batch uploads TestInitialElection2A --rubric built-in --out on-purpose
+shows 0 ' 0 not graded' batch --again on-purpose
 holds 'nothing was written' test ! -e forgot
 shows 2 'forgot is not a handout' handout forgot --check --rubrics built-in
 mkdir -p only/rubric && cp "$root/examples/rubric/course.json" only/rubric

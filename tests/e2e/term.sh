@@ -160,7 +160,7 @@ has "^'=Wes"
 shows 2 '^0 graded, 36 kept' "${second[@]}"
 # A slip in the command changes nothing silently. These go to a copy of the folder.
 cp -a 2B slip
-shows 2 'slip was graded with --course staff; add that option' batch moodle.zip 2A 2B --out slip
+shows 2 'slip was graded with --course staff; add that option' batch moodle.zip 2A 2B --rubric built-in --out slip
 printf '%s\n' name,points,reason 'Bo Birch,1,a bonus' >bonus.csv
 shows 2 'the last batch in slip had --extensions extensions.csv, and this one does not' \
     batch moodle.zip 2A 2B "${terms[@]}" "${records[@]:0:${#records[@]}-2}" --corrections bonus.csv --out slip

@@ -67,10 +67,14 @@ void course_warn(const struct course *course, const char *lab,
  * none. */
 char *course_key(const char *folder);
 
-/* The relative path of a course that the user is in or beside: the working
- * directory, a folder directly in it, or one above it. The caller frees the
- * path. NULL: there is none; nothing is printed. Blocks on the disk. */
-char *course_nearby(void);
+/* The value of an option that asks for no rubric of the user's. */
+#define RUBRIC_BUILT_IN "built-in"
+
+/* For a command that was given neither a course nor a rubric: is the working
+ * directory, a folder directly in it, or one above it a course? The built-in
+ * rubrics hide nothing and have no deadlines, so one line then advises
+ * --course, or this option with RUBRIC_BUILT_IN. Blocks on the disk. */
+bool course_is_overlooked(const char *option);
 
 /* For course_rubric(). False: rubric->error says which scenario is misplaced.
  */

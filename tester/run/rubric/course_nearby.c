@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "tester/util/complain.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
@@ -47,8 +48,25 @@ static char *course_above(void)
     return is_found ? up : NULL;
 }
 
-char *course_nearby(void)
+static char *course_nearby(void)
 {
     char *found = is_course(".") ? lab_xstrdup(".") : course_inside();
     return found ? found : course_above();
+}
+
+bool course_is_overlooked(const char *option)
+{
+    char *folder = course_nearby();
+    if (!folder) {
+        return false;
+    }
+
+    char *word = text_for_shell(folder);
+    complain(
+        "there is a course in %s; add --course %s, or to ignore its secret "
+        "seeds, hidden tests and deadlines, %s " RUBRIC_BUILT_IN,
+        word, word, option);
+    free(word);
+    free(folder);
+    return true;
 }

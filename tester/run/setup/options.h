@@ -127,6 +127,7 @@ struct options {
         const char *previous; /* the folder of the batch before this one */
         const char *column, *zone, *dates;
         const char *batch; /* appeal: the folder whose options apply */
+        bool rubric_given; /* even as the built-in one */
         bool check;        /* batch: only unpack and compile */
         bool later;        /* batch: also regrade the batches that follow */
         bool expand;       /* rubric: print a row for each item */

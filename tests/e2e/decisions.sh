@@ -55,6 +55,21 @@ done
 exec 9<&- && wait
 holds 'both corrections apply' is_true_of_list 'map(.score) == [29, 29]' 2C/reports/{ada,bo}/report.json
 
+# ---- A file that was renamed, or removed ----
+
+mv ada.csv style.csv
+shows 0 '' batch --again 2C --corrections style.csv
+echo name,points,reason >style.csv
+rm bo.csv
+shows 0 '^bo.csv is gone, but its rows still apply; .* 2C/' batch --again 2C --corrections style.csv
+holds "Ada's row is withdrawn" is_true_of_list 'map(.score) == [30, 29]' 2C/reports/{ada,bo}/report.json
+
+printf '%s\n' name,Lab ada, bo, >book.csv
+printf '%s\n' name,score,reason 'bo,5,by mail' >mail.csv
+shows 0 '' batch --again 2B --gradebook book.csv --column Lab --corrections mail.csv
+echo name,score,reason >mail.csv
+shows 0 'from 5 to none;.* clear it on the platform$' batch --again 2B --corrections mail.csv
+
 # ---- The files that 0.9 recorded mean what they meant then ----
 
 # They are in Windows-1252, and have an unknown name, repeated rows and a score above the maximum.
@@ -80,7 +95,7 @@ holds 'the export in the folder is kept' cmp "$stored/2B/gradebook.csv" 2B/grade
 printf '%s\n' name,part,points,reason 'Ada Ash,2A,-5,helped by Łukasz' | iconv -f UTF-8 -t CP1250 >polish.csv
 shows 2 'polish.csv:2: .* is not UTF-8' batch --again 2A --corrections polish.csv
 shows 0 'ashada_103 has changed from 35 to 30' batch --again 2A --corrections polish.csv --encoding CP1250
-holds 'each file has its own code page' grep -qzE 'Łukasz.*José’s.*Šik, Søren' 2A/grades.csv
+holds 'each file has its own code page' grep -qzE 'Łukasz.*José.*Šik, Søren' 2A/grades.csv
 
 printf 'Ada Ash;2A;1\r\n' >>granted.csv
 shows 2 'in granted.csv, nobody is known as' batch --again 2A

@@ -184,9 +184,9 @@ static bool has_headings(struct reading *r)
     if (!has && amounts > 0) {
         complain("%s needs a column \"reason\", which says why", r->table.path);
     } else if (!has) {
-        complain(
-            "%s needs a row of headings, such as: name,points,score,reason",
-            r->table.path);
+        complain("%s needs a row of headings in English, such as: "
+                 "name,points,score,reason",
+                 r->table.path);
     }
     return has;
 }

@@ -97,7 +97,7 @@ struct results results_begin(const struct terms *terms, bool is_preview)
     struct results results = {
         out, results_read(out),
         json_pack("{s:o, s:{}, s:{}}", "terms", stamp, "submissions", "people"),
-        is_preview};
+        is_preview, terms->options.grade.gradebook != NULL};
     if (member_flag(results.last, "is_estimate")) {
         remark(REMARK_INPUT, NULL,
                "an earlier release left a batch in %s unfinished, so scores "
@@ -134,9 +134,12 @@ static void remark_on_change(const struct results *results, const json_t *row,
     if (scores_differ(was, is)) {
         char *from = text_of_score(was), *to = text_of_score(is);
         remark(REMARK_CHANGED, member_text(row, "submission"),
-               "the score of %s %s from %s to %s%s", whose,
+               "the score of %s %s from %s to %s%s%s", whose,
                results->is_preview ? "would change" : "has changed", from, to,
-               results->is_preview ? "" : ending);
+               results->is_preview ? "" : ending,
+               !is && results->has_book
+                   ? "; an import removes no score, so clear it on the platform"
+                   : "");
         free(to);
         free(from);
     }

@@ -30,6 +30,7 @@ struct results {
     const char *out; /* borrowed */
     json_t *last, *now;
     bool is_preview; /* so the scores only would change */
+    bool has_book;
 };
 
 /* For a batch on these terms, which name its folder. */

@@ -11,8 +11,8 @@
 #include "base/text.h"
 #include "tester/cluster/tape/head.h"
 #include "tester/cluster/tape/write.h"
+#include "tester/util/file_kind.h"
 #include "tester/util/new_file.h"
-#include "tester/util/outputs.h"
 #include "tester/util/text.h"
 
 /* ---- The code that ran --------------------------------------------------*/

@@ -80,10 +80,12 @@ holds 'it writes no report' test ! -e report.json
 
 echo 'int typo(' >broken.c
 shows 1 '^total +0 ' "${grade[@]}" --impl broken.c
-for damaged in '' '[]' '{"causes": [7, {}], "tests": {"name": 1}}'; do
-    echo "$damaged" >report.json
+for damaged in '' '{"command": "grade", "status": "graded", "causes": [7, {}], "tests": {"name": 1}}'; do
+    printf %s "$damaged" >report.json
     shows 0 '^total +1 of +1 ' "${grade[@]}"
 done
+echo '[]' >report.json
+rejects 'report.json is another kind of file' "${grade[@]}"
 rejects '--failed-first' "${grade[@]}" --out folder
 
 thorough || facts_exit

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # guards: data
-# covers: tester/cli tester/util/outputs.* tester/util/files.* tester/run/setup/file_kinds.*
+# covers: tester/cli tester/util/outputs.* tester/util/file_kind.* tester/util/files.* tester/run/setup/file_kinds.*
 # covers: tester/debug/shrink/story_files.* tester/suite/sweep/sweep_folder.c tests/support/drawn_outputs.py
 # needs: mutants/raft/01-*.so
 #

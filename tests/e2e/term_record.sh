@@ -166,8 +166,9 @@ grades 30/3 --previous 2B --corrections total.csv
 remarks 2C lowered-total '[["Ada Ash_21"]]'
 
 # With their parts, the rows count once, whether or not they are repeated.
-shows 0 '' batch --again 2C --corrections part.csv
-shows 0 '' batch --again 2A --corrections part.csv --later
+echo name,score,reason >total.csv
+shows 0 '' batch --again 2C --corrections total.csv --corrections part.csv
+shows 0 '' batch --again 2A --corrections total.csv --corrections part.csv --later
 has_scores 2B 58/3
 has_scores 2C 98/3
 json_has '2B/reports/Ada Ash_11/report.json' '[.corrections[].reason] == ["as agreed", "style"]'

@@ -108,7 +108,7 @@ has_no Warning
 printf '#ifndef __clang__\n#error\n#endif\n' >>made/raft/raft.c
 expect 0 '^Warning: .*clang [0-9]+.*gcc [0-9]+' make -s -C made/raft handin CC=clang
 cp made/raft/handin/raft.zip class/ada.zip
-CC=gcc shows 0 '^for the staff: ada .*gcc [0-9]+.*clang [0-9]+' "${batch[@]}" --out other
+CC=gcc shows 0 '^for the staff: ada .*gcc [0-9]+.*clang [0-9]+' "${batch[@]}" --rubric built-in --out other
 
 # ---- Autograders ----
 

@@ -24,7 +24,7 @@ tee class/right/raft.c 'class/two/raft (1).c' 'class/broken/raft (1).c' \
 cp "$root/tests/stages/0-warmup/warmup.c" class/warm
 { cat class/two/raft.c && echo '#error <script>'; } >class/broken/raft.c
 touch class/empty/notes.txt
-printf '%s\n' name,score,reason 'empty,60,handed in by mail' >corrections.csv
+printf '%s\n' name,score,points,reason 'empty,50,,handed in by mail' 'empty,,10,a bonus' >corrections.csv
 shows 0 '' batch class --rubric rubric.json --corrections corrections.csv --out grades
 cp "$out" terminal
 
@@ -80,7 +80,7 @@ expect 0 '^bob,.*--corrections' cat grades/grades.csv
 mkdir without-cy && cp class/{ada,bob}.c without-cy
 printf '%s\n' name ada bob cy never >all.csv
 shows 0 '' batch without-cy --rubric rubric.json --submitted 2027-02-15T13:00Z --class all.csv --previous grades --out third
-has 'bob: a correction in lab 2A/corrections.csv .*: style$'
+has 'bob: a correction in the batch lab 2A .*: style$'
 has 'cy passed tests in grades, but has no upload here'
 has_no 'never passed'
 

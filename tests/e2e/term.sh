@@ -105,7 +105,7 @@ has '^classroom50, raft: 4 of 5 tests'
 upload=(--impl handout/raft/handin/raft.zip --submitted 2027-02-01T12:00:00Z)
 expect 0 '^total +40 of +40 ' "${user[@]}" platform/raftlab/raftlab grade "${upload[@]}" \
     --rubric platform/raftlab/rubrics/raft.json --seal platform/seal.key --out preview
-shows 0 '^confirmed' appeal preview/report.json "${upload[@]}" --course staff
+shows 0 '^confirmed' appeal preview/report.json "${upload[@]}" --rubric platform/raftlab/rubrics/raft.json --seal staff/seal.key
 has '^seal: valid'
 
 # ---- The second deadline ----

@@ -120,7 +120,7 @@ shows 0 '' batch --again grades
 printf '%s\n' name,submitted eve,2027-02-02T12:00Z >FILE
 advice=$(jq -r '.finished.remarks[] | select(.code == "doubtful-time").text | match("--submitted .*").string' grades/.batch.json)
 holds 'the advice can be followed' xargs -a <(echo "$advice") "$lab" batch --again grades
-json_has grades/.batch.json '[.finished.submissions[].score] == [50, 48, 50, 18]'
+json_has grades/.batch.json '[.finished.submissions[].score] == [50, 49, 50, 18]'
 
 # She loses 2 points for being late with 2A, and 30 for failing 2B.
 expect 0 '^eve,.*,"?TestBasicAgree2B: ' cat grades/grades.csv

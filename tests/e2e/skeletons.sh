@@ -155,7 +155,7 @@ shows 1 '^locked.zip is an archive that cannot be opened' "${check[@]}"
 has '^answers is a link that leads out of the handout'
 has_no 'known.zip|none is there'
 rm h/{answers,*.zip}
-rejects "no lab 'sample'.* needs --course" handout h --check
+rejects "no lab 'sample'.* needs --course" handout h --check --rubrics built-in
 sed -i 's/"lock": {}/"lock": {"seeds": "many"}/' c/course.json
 shows 2 'searched for the secrets of lab lock$' "${check[@]}"
 course

@@ -90,6 +90,7 @@ for _ in first second; do
         as_stored $batch
     done
 done
+holds 'a book that may be an export is kept' cmp "$stored/2A/gradebook.csv" 2A/earlier/gradebook.csv
 holds 'the export in the folder is kept' cmp "$stored/2B/gradebook.csv" 2B/gradebook-export.csv
 
 printf '%s\n' name,part,points,reason 'Ada Ash,2A,-5,helped by Łukasz' | iconv -f UTF-8 -t CP1250 >polish.csv

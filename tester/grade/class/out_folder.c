@@ -336,25 +336,32 @@ static bool holds_export(const struct options *options)
            !out_folder_wrote_book(options->grade.out);
 }
 
-static bool copy_export(const char *out)
+/* `stem` names the earlier versions of that copy. */
+static bool copy_book(const char *out, const char *name, const char *stem)
 {
-    struct bytes export;
+    struct bytes content;
     char *path = text_of("%s/" OUT_BOOK, out);
-    bool ok = file_read(path, SIZE_MAX, &export);
+    bool ok = file_read(path, SIZE_MAX, &content);
     if (!ok) {
         complain("cannot copy %s: %s", path, strerror(errno));
     }
 
-    ok =
-        ok && earlier_replace_copy(out, OUT_EXPORT, "gradebook-export", export);
+    ok = ok && earlier_replace_copy(out, name, stem, content);
     if (ok) {
-        remark(REMARK_NOTE, NULL, "the export %s is kept as %s/" OUT_EXPORT,
-               path, out);
+        remark(REMARK_NOTE, NULL, "%s is kept as %s/%s", path, out, name);
     }
 
-    bytes_free(&export);
+    bytes_free(&content);
     free(path);
     return ok;
+}
+
+/* An earlier release recorded no hash, so the staff may have replaced its file.
+ */
+static bool holds_unproven_book(const json_t *claimed, const char *out)
+{
+    return member_flag(claimed, OUT_BOOK) &&
+           !json_object_get(claimed, "book") && is_in_out(out, OUT_BOOK, NULL);
 }
 
 bool out_folder_claim(const struct options *options, json_t *command,
@@ -364,8 +371,10 @@ bool out_folder_claim(const struct options *options, json_t *command,
     json_t *before = claimed_names(out), *now = given_options(options);
     bool written = true;
     if (holds_export(options)) {
-        written = copy_export(out);
+        written = copy_book(out, OUT_EXPORT, "gradebook-export");
         json_object_set_new(before, OUT_BOOK, json_true());
+    } else if (holds_unproven_book(before, out)) {
+        written = copy_book(out, "earlier/" OUT_BOOK, "gradebook");
     }
 
     for (const struct output *at = outputs; at->name; at++) {

@@ -12,9 +12,9 @@
 #include <unistd.h>
 
 #include "tester/grade/class/given_table.h"
-#include "tester/grade/class/moves.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/records.h"
+#include "tester/grade/class/relocation.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/remarks.h"
 #include "tester/util/append.h"
@@ -89,7 +89,8 @@ static void add_file(const char *folder, const char *copy, char *original)
 static char *original_of(const json_t *record, const char *folder,
                          const char *recorded)
 {
-    return recorded[0] != '\0' ? moves_find(record, folder, recorded) : NULL;
+    return recorded[0] != '\0' ? relocation_find(record, folder, recorded)
+                               : NULL;
 }
 
 static void add_recorded(const json_t *record, const char *folder)

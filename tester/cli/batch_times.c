@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "tester/cli/cmd.h"
-#include "tester/grade/class/ledger.h"
 #include "tester/grade/class/records.h"
+#include "tester/grade/class/staff_tables.h"
 #include "tester/grade/earlier.h"
 #include "tester/util/text.h"
 
@@ -21,7 +21,7 @@ static bool add_timed_parts(const char *folder, const char *when, json_t *parts)
 
     /* Today's rubric may need another program, which is not yet chosen. */
     struct rubric graded = {.documents = earlier_rubrics(folder)};
-    bool read = ledger_add_timed_parts(&graded, when, parts);
+    bool read = staff_tables_add_timed_parts(&graded, when, parts);
     rubric_free(&graded);
     return read;
 }

@@ -9,7 +9,7 @@
 #include "tester/cli/cmd.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/debug/search/searching.h"
-#include "tester/debug/shrink/story_files.h"
+#include "tester/debug/shrink/shrunk_files.h"
 #include "tester/debug/view/picture.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/policy.h"
@@ -102,12 +102,12 @@ static int cmd_search(const struct options *options)
         status = searching_run(&search, options, &look, &impl);
         if (status == STATUS_PASSED || status == STATUS_FAILED ||
             status == STATUS_NOT_APPLICABLE) {
-            struct story_backup backup = {.stem = NULL};
+            struct shrunk_backup backup = {.stem = NULL};
             bool is_safe = options->output_path || search.finding.failed == 0 ||
-                           story_backup_begin(&backup, USUAL_STEM);
+                           shrunk_backup_begin(&backup, USUAL_STEM);
             status =
                 is_safe ? report(&search, &file, path, status) : STATUS_USAGE;
-            story_backup_end(&backup);
+            shrunk_backup_end(&backup);
         }
         new_file_drop(&file);
     }

@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "tester/debug/shrink/shrunk_files.h"
 #include "tester/debug/shrink/story.h"
-#include "tester/debug/shrink/story_files.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/last_failure.h"
 #include "tester/util/text.h"
@@ -71,7 +71,7 @@ void stories_add(struct suite *suite, const struct tally *result)
         snprintf(stem, sizeof(stem), "%s/%s-%" PRIu64 "%s",
                  options->explain_path, text_base_name(result->test->name),
                  outcome->seed, options->settings.race ? "-race" : "");
-        if (story_files_claim(stem, "--explain")) {
+        if (shrunk_files_claim(stem, "--explain")) {
             tell(suite, result, stem, asked_s);
         }
     } else if (options->interactive && !suite->style->one_failure &&
@@ -80,7 +80,7 @@ void stories_add(struct suite *suite, const struct tally *result)
         char *folder = last_failure_folder();
         if (folder && access(folder, W_OK) == 0) {
             snprintf(stem, sizeof(stem), "%s/shrunk", folder);
-            story_files_avoid_inputs(stem);
+            shrunk_files_avoid_inputs(stem);
             tell(suite, result, stem, unasked_s);
         }
         free(folder);

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/grade/lateness.* tester/grade/standing.* tests/support/term_model.py
-# covers: tester/grade/class/import.* tester/grade/class/inherit.* tester/grade/class/moves.*
-# covers: tester/grade/class/ledger* tester/grade/class/records.* tester/grade/class/links.*
-# covers: tester/grade/class/term* tester/grade/class/history.*
+# covers: tester/grade/class/import.* tester/grade/class/inherit.* tester/grade/class/relocation.*
+# covers: tester/grade/class/staff_* tester/grade/class/records.* tester/grade/class/links.*
+# covers: tester/grade/class/term* tester/grade/class/earlier_uploads.*
 # thorough-needs: stored-samples
 #
 # A batch inherits the term from the batches before it (docs/deadlines.md).

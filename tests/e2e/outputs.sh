@@ -2,7 +2,7 @@
 # group: tools
 # guards: data
 # covers: tester/cli tester/util/outputs.* tester/util/file_kind.* tester/util/files.* tester/run/setup/file_kinds.*
-# covers: tester/debug/shrink/story_files.* tester/suite/sweep/sweep_folder.c tests/support/drawn_outputs.py
+# covers: tester/debug/shrink/shrunk_files.* tester/suite/sweep/sweep_folder.c tests/support/drawn_outputs.py
 # needs: mutants/raft/01-*.so
 #
 # No command replaces one of its inputs, or a file of another kind than it writes, and a copy

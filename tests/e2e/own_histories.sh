@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # level: thorough
-# covers: labapi/test_history.h tester/cluster/harness/own_history.c lincheck/anomaly_text.c
+# covers: labapi/test_history.h tester/cluster/harness/labapi_history.c lincheck/anomaly_text.c
 # covers: tests/data/histories lincheck/explain.c
 # needs: plain-kit
 #

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # level: thorough
-# covers: labapi/test_failures.h labapi/test_goals.h tester/cluster/harness/own_failures.c tester/cluster/harness/own_goals.c
+# covers: labapi/test_failures.h labapi/test_goals.h tester/cluster/harness/labapi_failures.c tester/cluster/harness/labapi_goals.c
 # covers: tester/cluster/scenario/like_effects.c tester/suite/hunt tests/data/recovery
 # needs: plain-kit
 #

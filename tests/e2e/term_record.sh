@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/grade/class/term* tester/grade/class/people.* tester/grade/class/ids.*
-# covers: tester/grade/class/history.* tester/grade/class/inherit.* tester/grade/class/deadline.*
+# covers: tester/grade/class/earlier_uploads.* tester/grade/class/inherit.* tester/grade/class/deadline.*
 # covers: tester/grade/class/import.* tester/grade/class/followers.* tester/grade/class/offsets.*
 # covers: tester/cli/batch_later.* tests/support/term_people.py tests/e2e/failing_batch.c
 # thorough-needs: stored-samples deps-clang

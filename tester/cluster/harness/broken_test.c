@@ -1,4 +1,4 @@
-/* own_faults.c - notices that a course's test, not a server, has ended a run.
+/* broken_test.c - notices that a course's test, not a server, has ended a run.
  * Layer: tester/cluster/harness. See own.h. The code under test shares this
  * process, so only what a judge finds here is a proof. */
 #include "tester/cluster/harness/own.h"

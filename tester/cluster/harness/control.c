@@ -6,8 +6,8 @@
 #include "raftapi/service.h"
 #include "raftapi/traits.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/labapi_failures.h"
 #include "tester/cluster/harness/observe.h"
-#include "tester/cluster/harness/own_failures.h"
 #include "tester/cluster/harness/servers.h"
 #include "tester/cluster/oracle/oracle.h"
 

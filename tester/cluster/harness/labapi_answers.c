@@ -1,4 +1,4 @@
-/* own_answers.c - the deadlines of labapi/test_answers.h.
+/* labapi_answers.c - the deadlines of labapi/test_answers.h.
  * Layer: tester/cluster/harness. See own.h. */
 #include "tester/cluster/harness/own.h"
 

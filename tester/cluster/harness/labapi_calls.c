@@ -1,4 +1,4 @@
-/* own_calls.c - RPCs between a course's own test and its servers.
+/* labapi_calls.c - RPCs between a course's own test and its servers.
  * Layer: tester/cluster/harness. See own.h and labapi/test.h.
  *
  * They travel on direct ends (labrpc/network.h), so they pass the door like any

@@ -1,5 +1,5 @@
-/* own_clocks.c - the steps of labapi/test_clocks.h, and the clocks of episodes.
- * Layer: tester/cluster/harness. See own.h. */
+/* labapi_clocks.c - the steps of labapi/test_clocks.h, and the clocks of
+ * episodes. Layer: tester/cluster/harness. See own.h. */
 #include "tester/cluster/harness/own.h"
 
 #include "labapi/test_clocks.h"

@@ -1,4 +1,4 @@
-/* own_convergence.c - the steps of labapi/test_convergence.h.
+/* labapi_convergence.c - the steps of labapi/test_convergence.h.
  * Layer: tester/cluster/harness. See own.h; lincheck/converge.h decides. */
 #include "tester/cluster/harness/own.h"
 

@@ -1,9 +1,9 @@
-/* own_failures.c - the steps of labapi/test_failures.h.
- * Layer: tester/cluster/harness. See own_failures.h.
+/* labapi_failures.c - the steps of labapi/test_failures.h.
+ * Layer: tester/cluster/harness. See labapi_failures.h.
  *
  * Servers report their recovery instead of being asked. So the count is known
  * at every crash, even while a server is paused or a tape replaces the body. */
-#include "tester/cluster/harness/own_failures.h"
+#include "tester/cluster/harness/labapi_failures.h"
 
 #include "base/assert.h"
 #include "tester/cluster/harness/lab.h"

@@ -1,7 +1,7 @@
-/* own_failures.h - the limit of labapi/test_failures.h, for those who crash
+/* labapi_failures.h - the limit of labapi/test_failures.h, for those who crash
  * servers. Layer: tester/cluster/harness. Call it on fibers of the tester. */
-#ifndef TESTER_CLUSTER_HARNESS_OWN_FAILURES_H
-#define TESTER_CLUSTER_HARNESS_OWN_FAILURES_H
+#ifndef TESTER_CLUSTER_HARNESS_LABAPI_FAILURES_H
+#define TESTER_CLUSTER_HARNESS_LABAPI_FAILURES_H
 
 #include <stdbool.h>
 

@@ -1,5 +1,5 @@
-/* own_goals.c - notes which rules a run evaluates, and which goals it reaches.
- * Layer: tester/cluster/harness. See own.h and labapi/test_goals.h. */
+/* labapi_goals.c - notes which rules a run evaluates, and which goals it
+ * reaches. Layer: tester/cluster/harness. See own.h and labapi/test_goals.h. */
 #include "tester/cluster/harness/own.h"
 
 #include "base/random.h"

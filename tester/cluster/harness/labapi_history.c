@@ -1,5 +1,5 @@
-/* own_history.c - the steps of labapi/test_history.h, on a history of lincheck.
- * Layer: tester/cluster/harness. See own.h. */
+/* labapi_history.c - the steps of labapi/test_history.h, on a history of
+ * lincheck. Layer: tester/cluster/harness. See own.h. */
 #include "tester/cluster/harness/own.h"
 
 #include <inttypes.h>

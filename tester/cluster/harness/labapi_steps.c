@@ -1,4 +1,4 @@
-/* own_steps.c - the steps of labapi/test.h, by those of the harness.
+/* labapi_steps.c - the steps of labapi/test.h, by those of the harness.
  * Layer: tester/cluster/harness. The harness asserts what a step needs; here a
  * mistake of a course's test gets a sentence and its line instead. */
 #include "tester/cluster/harness/own.h"

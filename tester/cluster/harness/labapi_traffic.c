@@ -1,4 +1,4 @@
-/* own_traffic.c - the steps of labapi/test_traffic.h.
+/* labapi_traffic.c - the steps of labapi/test_traffic.h.
  * Layer: tester/cluster/harness. See own.h. */
 #include "tester/cluster/harness/own.h"
 

@@ -8,8 +8,8 @@
 #include "tester/cluster/harness/faults.h"
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/labapi_failures.h"
 #include "tester/cluster/harness/observe.h"
-#include "tester/cluster/harness/own_failures.h"
 #include "tester/cluster/harness/servers.h"
 
 unsigned round_everyone(const struct round *r)

@@ -44,7 +44,7 @@ static bool is_saved_wrongly(const struct witness *w, const struct passage *p,
 }
 
 /* A leader's log only grows, so a request stays true for its whole term.
- * Returns the lapse, or NULL. */
+ * Returns the forbidden step, or NULL. */
 static struct claim *check_append(struct witness *w, const struct passage *p)
 {
     const struct request *request = &p->request;
@@ -55,35 +55,38 @@ static struct claim *check_append(struct witness *w, const struct passage *p)
     }
     if (term_ever_at(w, p->from, log, request->index, &term) &&
         term != request->index_term) {
-        return lapse(w, WRONG_APPEND_SENT, p->from, NULL,
-                     to_entries_from(request->index),
-                     "the leader, server %d, sent previous index %" PRIu64
-                     " with previous term %" PRIu64 " instead of %" PRIu64,
-                     p->from, request->index, request->index_term, term);
+        return forbidden_step(
+            w, WRONG_APPEND_SENT, p->from, NULL,
+            to_entries_from(request->index),
+            "the leader, server %d, sent previous index %" PRIu64
+            " with previous term %" PRIu64 " instead of %" PRIu64,
+            p->from, request->index, request->index_term, term);
     }
     if (request->count > 0 && request->index < log->base &&
         is_misplaced(w, p)) {
-        return lapse(w, WRONG_APPEND_SENT, p->from, NULL,
-                     to_entries_from(request->index + 1),
-                     "the leader, server %d, sent a command for index %" PRIu64
-                     " that differs from the one applied there",
-                     p->from, request->index + 1);
+        return forbidden_step(
+            w, WRONG_APPEND_SENT, p->from, NULL,
+            to_entries_from(request->index + 1),
+            "the leader, server %d, sent a command for index %" PRIu64
+            " that differs from the one applied there",
+            p->from, request->index + 1);
     }
     if (request->count > 0 && is_saved_wrongly(w, p, log)) {
-        return lapse(w, WRONG_START, p->from, NULL,
-                     to_entries_from(request->index + 1),
-                     "the leader, server %d, saved a command at index %" PRIu64
-                     " that differs from the one that raft_start() accepted",
-                     p->from, request->index + 1);
+        return forbidden_step(
+            w, WRONG_START, p->from, NULL, to_entries_from(request->index + 1),
+            "the leader, server %d, saved a command at index %" PRIu64
+            " that differs from the one that raft_start() accepted",
+            p->from, request->index + 1);
     }
     if (request->count > 0 &&
         (differs(disk_entry(log, request->index + 1), request->first) ||
          differs(disk_entry(log, request_end(request)), request->last))) {
-        return lapse(w, WRONG_APPEND_SENT, p->from, NULL,
-                     to_entries_from(request->index + 1),
-                     "the leader, server %d, sent entries after index %" PRIu64
-                     " that differ from its saved log",
-                     p->from, request->index);
+        return forbidden_step(
+            w, WRONG_APPEND_SENT, p->from, NULL,
+            to_entries_from(request->index + 1),
+            "the leader, server %d, sent entries after index %" PRIu64
+            " that differ from its saved log",
+            p->from, request->index);
     }
     return NULL;
 }
@@ -96,7 +99,7 @@ void appends_catch_up(struct witness *w, int leader)
             link->early.call != 0 ? check_append(w, &link->early) : NULL;
         if (made) {
             made->at = link->early.sent_at;
-            move_lapse(made, &link->early_sending);
+            move_forbidden_step(made, &link->early_sending);
         }
         link->early.call = 0;
     }
@@ -114,23 +117,26 @@ static void check_snapshot(struct witness *w, const struct passage *p)
     bool is_other = !w->lab->test->service && !request->in_chunks &&
                     request->data_index != request->index;
     if (is_other && request->data_index == 0) {
-        lapse(w, WRONG_SNAPSHOT_SENT, p->from, NULL,
-              to_entries_from(request->index),
-              "the leader, server %d, sent a snapshot for index %" PRIu64
-              " without the service's bytes",
-              p->from, request->index);
+        forbidden_step(
+            w, WRONG_SNAPSHOT_SENT, p->from, NULL,
+            to_entries_from(request->index),
+            "the leader, server %d, sent a snapshot for index %" PRIu64
+            " without the service's bytes",
+            p->from, request->index);
     } else if (is_other && request->data_index < INT32_MAX && w->base_agrees) {
-        lapse(w, WRONG_SNAPSHOT_SENT, p->from, NULL,
-              to_entries_from(request->index),
-              "the leader, server %d, sent a snapshot for index %" PRIu64
-              ", but its data covers the log up to index %" PRIu64,
-              p->from, request->index, request->data_index);
+        forbidden_step(
+            w, WRONG_SNAPSHOT_SENT, p->from, NULL,
+            to_entries_from(request->index),
+            "the leader, server %d, sent a snapshot for index %" PRIu64
+            ", but its data covers the log up to index %" PRIu64,
+            p->from, request->index, request->data_index);
     } else if (term != 0 && term != request->index_term) {
-        lapse(w, WRONG_SNAPSHOT_SENT, p->from, NULL,
-              to_entries_from(request->index),
-              "the leader, server %d, sent term %" PRIu64
-              " for snapshot index %" PRIu64 ", which has term %" PRIu64,
-              p->from, request->index_term, request->index, term);
+        forbidden_step(w, WRONG_SNAPSHOT_SENT, p->from, NULL,
+                       to_entries_from(request->index),
+                       "the leader, server %d, sent term %" PRIu64
+                       " for snapshot index %" PRIu64
+                       ", which has term %" PRIu64,
+                       p->from, request->index_term, request->index, term);
     }
 }
 
@@ -148,10 +154,11 @@ static void check_term(struct witness *w, const struct passage *p)
         !w->lab->test->fixed_leader &&
         (term == 0 || is_overdue || vote->term < term ||
          (vote->term == term && vote->candidate != p->from))) {
-        lapse(w, WRONG_TERM_SENT, p->from, NULL, to_terms_from(seen->led),
-              "the leader of term %" PRIu64 ", server %d, sent an %s with "
-              "term %" PRIu64,
-              seen->led, p->from, p->method, term);
+        forbidden_step(
+            w, WRONG_TERM_SENT, p->from, NULL, to_terms_from(seen->led),
+            "the leader of term %" PRIu64 ", server %d, sent an %s with "
+            "term %" PRIu64,
+            seen->led, p->from, p->method, term);
     }
 }
 
@@ -220,11 +227,12 @@ static void check_consistency(struct witness *w, const struct passage *p)
     bool matches, mismatches;
     compare(w, p, &matches, &mismatches);
     if (p->mismatched && is_alone(w, p) && (mismatches || request->count > 0)) {
-        lapse(w, MISMATCH_ACCEPTED, p->to, p,
-              to_entries_from(w->servers[p->to].delivered),
-              "server %d accepted an %s of server %d whose previous entry "
-              "(index %" PRIu64 ", term %" PRIu64 ") it did not have",
-              p->to, p->method, p->from, request->index, request->index_term);
+        forbidden_step(
+            w, MISMATCH_ACCEPTED, p->to, p,
+            to_entries_from(w->servers[p->to].delivered),
+            "server %d accepted an %s of server %d whose previous entry "
+            "(index %" PRIu64 ", term %" PRIu64 ") it did not have",
+            p->to, p->method, p->from, request->index, request->index_term);
     }
 }
 
@@ -251,7 +259,7 @@ static bool check_stored(struct witness *w, const struct passage *p,
     }
     /* If its saves are up to date, no crash is needed for harm. */
     if (entry && (must_save(w) || !w->has_owed)) {
-        lapses_add(w, debt, to_entries_from(index));
+        forbidden_steps_add(w, debt, to_entries_from(index));
     }
     debt_is_made(w, p->to, OWES_ENTRY);
     return false;
@@ -270,11 +278,12 @@ static void blame_command(struct witness *w, const struct passage *p,
      * not known here. */
     if (is_alone(w, p) && seen->saves <= p->saves_before + 1 &&
         (!old || index > p->last_before || old->term != entry->term)) {
-        lapse(w, WRONG_ENTRIES_STORED, p->to, p, to_entries_from(index),
-              "server %d saved %s command at index %" PRIu64
-              " in place of the one that server %d had sent",
-              p->to, entry->command == 0 ? "an empty" : "another", index,
-              p->from);
+        forbidden_step(w, WRONG_ENTRIES_STORED, p->to, p,
+                       to_entries_from(index),
+                       "server %d saved %s command at index %" PRIu64
+                       " in place of the one that server %d had sent",
+                       p->to, entry->command == 0 ? "an empty" : "another",
+                       index, p->from);
     }
 }
 
@@ -297,11 +306,12 @@ static void check_entries(struct witness *w, const struct passage *p)
         disk_last(log) >
             seen->holds.reached[request->term % TERMS_KEPT].index &&
         disk_last(log) > end && disk_last(log) > seen->started) {
-        lapse(w, WRONG_ENTRIES_STORED, p->to, p,
-              to_entries_from(request->index + 1),
-              "server %d got the entries %" PRIu64 " to %" PRIu64
-              ", but its saved log grew from index %" PRIu64 " to %" PRIu64,
-              p->to, request->index + 1, end, p->last_before, disk_last(log));
+        forbidden_step(
+            w, WRONG_ENTRIES_STORED, p->to, p,
+            to_entries_from(request->index + 1),
+            "server %d got the entries %" PRIu64 " to %" PRIu64
+            ", but its saved log grew from index %" PRIu64 " to %" PRIu64,
+            p->to, request->index + 1, end, p->last_before, disk_last(log));
     } else if (first_differs || differs(disk_entry(log, end), request->last)) {
         blame_command(w, p, first_differs ? request->index + 1 : end);
     }
@@ -313,10 +323,11 @@ static void check_accepted(struct witness *w, const struct passage *p)
     const struct disk *log = log_of(w, p->to);
     const struct disk *disk = &w->servers[p->to].disk;
     if (request->term < p->term_before) {
-        lapse(w, OLD_REQUEST_ACCEPTED, p->to, p, to_terms_from(request->term),
-              "server %d accepted server %d's %s of term %" PRIu64
-              " after it had reached term %" PRIu64,
-              p->to, p->from, p->method, request->term, p->term_before);
+        forbidden_step(
+            w, OLD_REQUEST_ACCEPTED, p->to, p, to_terms_from(request->term),
+            "server %d accepted server %d's %s of term %" PRIu64
+            " after it had reached term %" PRIu64,
+            p->to, p->from, p->method, request->term, p->term_before);
     } else if (request->has_log && request->kind == ASKS_APPEND) {
         check_consistency(w, p);
         check_entries(w, p);
@@ -352,24 +363,26 @@ void appends_end(struct witness *w, int server)
         seen->report.last_index == disk_last(log) &&
         disk_last(log) > p->last_before &&
         disk_last(log) < request_end(request)) {
-        lapse(w, WRONG_ENTRIES_STORED, server, p,
-              to_entries_from(disk_last(log) + 1),
-              "server %d got the entries up to index %" PRIu64
-              " from server %d, but saved only those up to index %" PRIu64,
-              server, request_end(request), p->from, disk_last(log));
+        forbidden_step(
+            w, WRONG_ENTRIES_STORED, server, p,
+            to_entries_from(disk_last(log) + 1),
+            "server %d got the entries up to index %" PRIu64
+            " from server %d, but saved only those up to index %" PRIu64,
+            server, request_end(request), p->from, disk_last(log));
     } else if (disk_last(log) == request_end(request) &&
                disk_last(log) > p->last_before && log->term < request->term) {
-        lapse(w, VOTE_NOT_SAVED, server, p, to_terms_from(log->term),
-              "server %d stored server %d's %s of term %" PRIu64
-              ", but saved %" PRIu64 " as its own term",
-              server, p->from, p->method, request->term, log->term);
+        forbidden_step(w, VOTE_NOT_SAVED, server, p, to_terms_from(log->term),
+                       "server %d stored server %d's %s of term %" PRIu64
+                       ", but saved %" PRIu64 " as its own term",
+                       server, p->from, p->method, request->term, log->term);
     } else if (has_taken && first && first->term != request->first.term &&
                disk_entry(log, disk_last(log))->command ==
                    request->last.command) {
-        lapse(w, CONFLICT_KEPT, server, p, to_entries_from(request->index + 1),
-              "server %d appended server %d's entries, but kept its "
-              "conflicting entry of term %" PRIu64 " at index %" PRIu64,
-              server, p->from, first->term, request->index + 1);
+        forbidden_step(
+            w, CONFLICT_KEPT, server, p, to_entries_from(request->index + 1),
+            "server %d appended server %d's entries, but kept its "
+            "conflicting entry of term %" PRIu64 " at index %" PRIu64,
+            server, p->from, first->term, request->index + 1);
     }
 }
 

@@ -29,24 +29,24 @@ static void check_order(struct witness *w, int server,
         return;
     }
     if (seen->has_delivered) {
-        lapse(w, DELIVERY_OUT_OF_ORDER, server, NULL,
-              to_entries_from(msg->index),
-              "server %d put %sindex %" PRIu64
-              " on its apply channel after index %" PRIu64,
-              server, what, msg->index, seen->delivered);
+        forbidden_step(w, DELIVERY_OUT_OF_ORDER, server, NULL,
+                       to_entries_from(msg->index),
+                       "server %d put %sindex %" PRIu64
+                       " on its apply channel after index %" PRIu64,
+                       server, what, msg->index, seen->delivered);
     } else if (seen->life == 1) {
-        lapse(w, DELIVERY_OUT_OF_ORDER, server, NULL,
-              to_entries_from(msg->index),
-              "server %d began by delivering %sindex %" PRIu64, server, what,
-              msg->index);
+        forbidden_step(w, DELIVERY_OUT_OF_ORDER, server, NULL,
+                       to_entries_from(msg->index),
+                       "server %d began by delivering %sindex %" PRIu64, server,
+                       what, msg->index);
     } else if (!again && log_of(w, server) && w->indexes == AGREES &&
                !w->lab->test->service &&
                seen->disk.base == seen->saved_snapshot) {
-        lapse(w, DELIVERY_OUT_OF_ORDER, server, NULL,
-              to_entries_from(msg->index),
-              "after a restart, server %d began by delivering %sindex %" PRIu64
-              ", but its log started at index %" PRIu64,
-              server, what, msg->index, seen->delivered + 1);
+        forbidden_step(
+            w, DELIVERY_OUT_OF_ORDER, server, NULL, to_entries_from(msg->index),
+            "after a restart, server %d began by delivering %sindex %" PRIu64
+            ", but its log started at index %" PRIu64,
+            server, what, msg->index, seen->delivered + 1);
     }
 }
 
@@ -60,25 +60,28 @@ static void check_snapshot(struct witness *w, int server,
         return;
     }
     if (is_saved && !msg->is_snapshot && msg->index == seen->saved_snapshot) {
-        lapse(w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-              "server %d delivered its snapshot up to index %" PRIu64
-              " as a command, without setting is_snapshot",
-              server, msg->index);
+        forbidden_step(w, WRONG_DELIVERY, server, NULL,
+                       to_entries_from(msg->index),
+                       "server %d delivered its snapshot up to index %" PRIu64
+                       " as a command, without setting is_snapshot",
+                       server, msg->index);
     } else if (is_saved && msg->is_snapshot &&
                msg->index != seen->saved_snapshot &&
                seen->disk.base == seen->saved_snapshot &&
                !is_made(&seen->debts[OWES_ENTRY].claim)) {
-        lapse(w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-              "server %d delivered its saved snapshot, which ends at index "
-              "%" PRIu64 ", with index %" PRIu64,
-              server, seen->saved_snapshot, msg->index);
+        forbidden_step(
+            w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
+            "server %d delivered its saved snapshot, which ends at index "
+            "%" PRIu64 ", with index %" PRIu64,
+            server, seen->saved_snapshot, msg->index);
     } else if (msg->is_snapshot && msg->index == seen->saved_snapshot &&
                oracle_snapshot_index(msg->bytes) != msg->index) {
-        lapse(w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-              "server %d delivered %s for index %" PRIu64
-              " in place of the snapshot that it had saved",
-              server, msg->bytes.size == 0 ? "no bytes" : "other bytes",
-              msg->index);
+        forbidden_step(
+            w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
+            "server %d delivered %s for index %" PRIu64
+            " in place of the snapshot that it had saved",
+            server, msg->bytes.size == 0 ? "no bytes" : "other bytes",
+            msg->index);
     }
 }
 
@@ -95,25 +98,28 @@ static void check_command(struct witness *w, int server,
     }
     uint64_t other = command == 0 ? 0 : find_command(log, command);
     if (msg->is_snapshot) {
-        lapse(w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-              "server %d delivered the command at index %" PRIu64
-              " with is_snapshot set",
-              server, msg->index);
+        forbidden_step(w, WRONG_DELIVERY, server, NULL,
+                       to_entries_from(msg->index),
+                       "server %d delivered the command at index %" PRIu64
+                       " with is_snapshot set",
+                       server, msg->index);
     } else if (entry->command == command) {
         slot->term = entry->term;
         slot->applied = command;
     } else if (entry->command == 0 || entry->command != slot->command) {
         return; /* the saved entry is not known to be the right one */
     } else if (other > 0) {
-        lapse(w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-              "server %d delivered index %" PRIu64
-              " with the command that it had saved at index %" PRIu64,
-              server, msg->index, other);
+        forbidden_step(w, WRONG_DELIVERY, server, NULL,
+                       to_entries_from(msg->index),
+                       "server %d delivered index %" PRIu64
+                       " with the command that it had saved at index %" PRIu64,
+                       server, msg->index, other);
     } else {
-        lapse(w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-              "server %d delivered %s for index %" PRIu64
-              " in place of the command that it had saved there",
-              server, command == 0 ? "no bytes" : "other bytes", msg->index);
+        forbidden_step(
+            w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
+            "server %d delivered %s for index %" PRIu64
+            " in place of the command that it had saved there",
+            server, command == 0 ? "no bytes" : "other bytes", msg->index);
     }
 }
 

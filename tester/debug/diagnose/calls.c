@@ -83,17 +83,19 @@ static void check_appended(struct witness *w, int server,
         copies += entry && entry->command == command;
     }
     if (copies > 1 && call->yes) {
-        lapse_in(w, WRONG_START, server, "raft_start",
-                 to_entries_from(pending->last_before + 1),
-                 "one call of raft_start() on server %d appended its command "
-                 "%" PRIu64 " times",
-                 server, copies);
+        forbidden_step_in(
+            w, WRONG_START, server, "raft_start",
+            to_entries_from(pending->last_before + 1),
+            "one call of raft_start() on server %d appended its command "
+            "%" PRIu64 " times",
+            server, copies);
     } else if (copies > 0 && !call->yes && !seen->has_led) {
-        lapse_in(w, WRONG_START, server, "raft_start",
-                 to_entries_from(pending->last_before + 1),
-                 "raft_start() on server %d appended its command to the log, "
-                 "although that server was not the leader",
-                 server);
+        forbidden_step_in(
+            w, WRONG_START, server, "raft_start",
+            to_entries_from(pending->last_before + 1),
+            "raft_start() on server %d appended its command to the log, "
+            "although that server was not the leader",
+            server);
     }
 }
 
@@ -107,11 +109,11 @@ static void see_index(struct witness *w, int server,
     if (slot->is_started && slot->command != command &&
         slot->starter == server && slot->started_in == call->term &&
         !w->lab->test->fixed_leader) {
-        lapse_in(w, WRONG_START, server, "raft_start",
-                 to_entries_from(call->index),
-                 "two calls of raft_start() on server %d returned index "
-                 "%" PRIu64 " and term %" PRIu64 " for different commands",
-                 server, call->index, call->term);
+        forbidden_step_in(
+            w, WRONG_START, server, "raft_start", to_entries_from(call->index),
+            "two calls of raft_start() on server %d returned index "
+            "%" PRIu64 " and term %" PRIu64 " for different commands",
+            server, call->index, call->term);
     }
     if (!slot->is_started) {
         slot->first_started_in = call->term;
@@ -131,10 +133,10 @@ static void see_role(struct witness *w, int server,
     raise_to(&seen->term, call->term);
     raise_to(&history_of(w, server)->highest_term, call->term);
     if (call->yes && call->term == 0 && !w->lab->test->fixed_leader) {
-        lapse_in(w, LEADER_WITHOUT_VOTES, server, call->function,
-                 to_terms_from(0),
-                 "%s() said that server %d was the leader of term 0",
-                 call->function, server);
+        forbidden_step_in(w, LEADER_WITHOUT_VOTES, server, call->function,
+                          to_terms_from(0),
+                          "%s() said that server %d was the leader of term 0",
+                          call->function, server);
     } else if (call->yes) {
         votes_see_leader(w, server, call->term, call->function);
     }

@@ -101,9 +101,9 @@ void claim(const struct witness *w, enum mistake kind, struct claim *claim,
     va_end(arguments);
 }
 
-struct claim *lapse(struct witness *w, enum mistake kind, int server,
-                    const struct passage *answered, struct risk risk,
-                    const char *format, ...)
+struct claim *forbidden_step(struct witness *w, enum mistake kind, int server,
+                             const struct passage *answered, struct risk risk,
+                             const char *format, ...)
 {
     struct claim made;
     va_list arguments;
@@ -111,11 +111,12 @@ struct claim *lapse(struct witness *w, enum mistake kind, int server,
     make(w, kind, &made, server, answered, format, arguments);
     va_end(arguments);
 
-    return lapses_add(w, &made, risk);
+    return forbidden_steps_add(w, &made, risk);
 }
 
-void lapse_in(struct witness *w, enum mistake kind, int server,
-              const char *function, struct risk risk, const char *format, ...)
+void forbidden_step_in(struct witness *w, enum mistake kind, int server,
+                       const char *function, struct risk risk,
+                       const char *format, ...)
 {
     struct claim made;
     va_list arguments;
@@ -125,7 +126,7 @@ void lapse_in(struct witness *w, enum mistake kind, int server,
 
     made.site.frame_count = 0;
     snprintf(made.handler, METHOD_BYTES, "%s", function);
-    lapses_add(w, &made, risk);
+    forbidden_steps_add(w, &made, risk);
 }
 
 struct sighting sight(const struct witness *w, int server, uint64_t number)
@@ -149,7 +150,7 @@ void note_sightings(struct witness *w, const struct lab_state_report *report)
     }
 }
 
-void move_lapse(struct claim *made, const struct sighting *to)
+void move_forbidden_step(struct claim *made, const struct sighting *to)
 {
     made->site = to->site;
     made->moment = to->moment;

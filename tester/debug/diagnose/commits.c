@@ -110,7 +110,7 @@ static struct claim *blame_leader(struct witness *w, int server, uint64_t index)
     int count = group_of(w, server)->count;
     uint64_t confirmed = held_by(w, server, count / 2 + 1);
     if (confirmed >= index) {
-        return lapse(
+        return forbidden_step(
             w, OLD_TERM_COMMITTED, server, NULL,
             to_commit(seen->may_commit + 1, index),
             "the leader of term %" PRIu64 ", server %d, committed index "
@@ -118,14 +118,14 @@ static struct claim *blame_leader(struct witness *w, int server, uint64_t index)
             "own term",
             seen->led, server, index);
     }
-    return lapse(w, MINORITY_COMMITTED, server, NULL,
-                 to_commit(seen->may_commit + 1, index),
-                 "the leader of term %" PRIu64
-                 ", server %d, committed index %" PRIu64
-                 ", but only %d of the %d other servers had acknowledged it in "
-                 "that term",
-                 seen->led, server, index,
-                 __builtin_popcountll(holders(w, server, index)), count - 1);
+    return forbidden_step(
+        w, MINORITY_COMMITTED, server, NULL,
+        to_commit(seen->may_commit + 1, index),
+        "the leader of term %" PRIu64 ", server %d, committed index %" PRIu64
+        ", but only %d of the %d other servers had acknowledged it in "
+        "that term",
+        seen->led, server, index,
+        __builtin_popcountll(holders(w, server, index)), count - 1);
 }
 
 static struct claim *blame_follower(struct witness *w, int server,
@@ -135,7 +135,7 @@ static struct claim *blame_follower(struct witness *w, int server,
     const struct passage *input = &seen->input;
     if (input->call != 0 && seen->input_kind == GOT_CALL && input->mismatched &&
         seen->handlers > 0) {
-        return lapse(
+        return forbidden_step(
             w, UNCONFIRMED_COMMIT, server, NULL,
             to_commit(seen->may_commit + 1, index),
             "server %d committed index %" PRIu64
@@ -144,12 +144,12 @@ static struct claim *blame_follower(struct witness *w, int server,
             server, index, input->method, input->request.index,
             input->request.index_term);
     }
-    return lapse(w, UNCONFIRMED_COMMIT, server, NULL,
-                 to_commit(seen->may_commit + 1, index),
-                 "server %d committed index %" PRIu64
-                 ", but the messages that it "
-                 "had received allowed at most index %" PRIu64,
-                 server, index, seen->may_commit);
+    return forbidden_step(w, UNCONFIRMED_COMMIT, server, NULL,
+                          to_commit(seen->may_commit + 1, index),
+                          "server %d committed index %" PRIu64
+                          ", but the messages that it "
+                          "had received allowed at most index %" PRIu64,
+                          server, index, seen->may_commit);
 }
 
 /* A leader may count itself only for what it has saved. */
@@ -161,11 +161,12 @@ static void check_own_copy(struct witness *w, int server, uint64_t index)
         w->indexes != DIFFERS && index > disk_last(&seen->disk) && others > 0 &&
         (seen->disk.base == 0 || w->base_agrees) &&
         2 * others <= group_of(w, server)->count) {
-        lapse(w, ENTRY_NOT_SAVED, server, NULL,
-              to_commit(disk_last(&seen->disk) + 1, index),
-              "the leader, server %d, counted itself in the majority for index "
-              "%" PRIu64 ", although its saved log ended at index %" PRIu64,
-              server, index, disk_last(&seen->disk));
+        forbidden_step(
+            w, ENTRY_NOT_SAVED, server, NULL,
+            to_commit(disk_last(&seen->disk) + 1, index),
+            "the leader, server %d, counted itself in the majority for index "
+            "%" PRIu64 ", although its saved log ended at index %" PRIu64,
+            server, index, disk_last(&seen->disk));
     }
 }
 
@@ -180,7 +181,7 @@ static void move_to_report(const struct witness *w, struct claim *made,
 {
     const struct sighting *overreach = &w->servers[made->server].overreach;
     if (overreach->number >= index) {
-        move_lapse(made, overreach);
+        move_forbidden_step(made, overreach);
     }
 }
 
@@ -217,7 +218,7 @@ void commits_see_delivery(struct witness *w, int server, uint64_t index)
     if (knows_commits(w, server) && index > seen->may_commit &&
 
         (seen->reported ? index > seen->report.commit_index : !leads(seen))) {
-        struct claim *made = lapse(
+        struct claim *made = forbidden_step(
             w, EARLY_DELIVERY, server, NULL,
             to_commit(seen->may_commit + 1, index),
             "server %d put index %" PRIu64 " on its apply channel, but the "

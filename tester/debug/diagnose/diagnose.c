@@ -31,8 +31,8 @@ static struct witness *witness_new(int servers, bool with_sites)
 static void add_open_debts(struct witness *w)
 {
     for (int i = 0; i < w->count && must_save(w); i++) {
-        debt_is_lapse(w, i, OWES_ENTRY);
-        debt_is_lapse(w, i, OWES_SNAPSHOT);
+        debt_is_forbidden_step(w, i, OWES_ENTRY);
+        debt_is_forbidden_step(w, i, OWES_SNAPSHOT);
     }
 }
 
@@ -267,9 +267,9 @@ static void conclude(struct witness *w, const struct ledger *ledger,
     struct sim_site site = {.frame_count = 0};
 
     add_open_debts(w);
-    struct blame blame = lapses_blame(w, inquiry.broken);
+    struct blame blame = forbidden_steps_blame(w, inquiry.broken);
     if (!blame.mistake) {
-        blame.mistake = lapses_unless_misled(w, last_step(w, symptom));
+        blame.mistake = forbidden_steps_unless_misled(w, last_step(w, symptom));
     }
     const struct claim *step = blame.mistake;
     take_blame(found, blame);
@@ -334,7 +334,7 @@ static void take_notes(void *context, const struct event *event)
     struct diagnosed *found = &w->lab->verdict->diagnosed;
     int crashed = noting->inquiry.crashed;
     if (w->now + SIM_SECOND >= noting->inquiry.end) {
-        take_blame(found, lapses_blame(w, noting->inquiry.broken));
+        take_blame(found, forbidden_steps_blame(w, noting->inquiry.broken));
     }
     if (crashed >= 0 && crashed < w->count && event->kind != EVENT_LOG) {
         const struct seen *seen = &w->servers[crashed];

@@ -6,10 +6,11 @@
  * check that reads a field runs only if view/reading.h is sure of its meaning,
  * and its sentence claims no more than the events show. The index:
  *
- *     witness.h      what was seen; witness.c follows the events
+ *     witness.h      what was seen; dispatch.c follows the events
  *     votes.c, appends.c, commits.c, applies.c, saves.c, senders.c, calls.c
  *                    the steps that Figure 2 forbids
- *     lapses.h       which of these concerns the failure
+ *     forbidden_steps.h
+ *                    which of these concerns the failure
  *     holdings.c     what messages show of a log that is not saved
  *     traffic.c      who called whom; stall.c has what else did not happen
  *     turning.c      the moment at which progress stopped

@@ -1,4 +1,4 @@
-/* witness.c - follows the events of a run, and hands them to the checks.
+/* dispatch.c - follows the events of a run, and hands them to the checks.
  * Layer: tester/debug/diagnose. See witness.h. */
 #include "tester/debug/diagnose/witness.h"
 
@@ -203,14 +203,16 @@ static void see_change(struct witness *w, struct lab_state_report was,
     int server = is->server;
     bool has_heard = w->servers[server].heard_term == is->term;
     if (is->term < was.term) {
-        lapse(w, TERM_LOWERED, server, NULL, to_terms_from(is->term),
-              "server %d lowered its term from %" PRIu64 " to %" PRIu64, server,
-              was.term, is->term);
+        forbidden_step(w, TERM_LOWERED, server, NULL, to_terms_from(is->term),
+                       "server %d lowered its term from %" PRIu64
+                       " to %" PRIu64,
+                       server, was.term, is->term);
     } else if (is->commit_index < was.commit_index) {
-        lapse(w, COMMIT_LOWERED, server, NULL,
-              to_entries_from(is->commit_index + 1),
-              "server %d lowered its commit index from %" PRIu64 " to %" PRIu64,
-              server, was.commit_index, is->commit_index);
+        forbidden_step(w, COMMIT_LOWERED, server, NULL,
+                       to_entries_from(is->commit_index + 1),
+                       "server %d lowered its commit index from %" PRIu64
+                       " to %" PRIu64,
+                       server, was.commit_index, is->commit_index);
     } else if (was.role == LAB_LEADER
                    ? is->role == LAB_CANDIDATE ||
                          (is->role == LAB_FOLLOWER && is->term == was.term)
@@ -305,7 +307,7 @@ void witness_hear(void *witness, const struct event *event)
     if (w->lab->body_done) {
         return;
     }
-    lapses_hear(event);
+    forbidden_steps_hear(event);
     w->now = event->at;
     w->events += event->kind != EVENT_LOG;
     if (event->kind == EVENT_STATE && server >= 0) {

@@ -1,6 +1,6 @@
-/* lapses.c - the forbidden steps of a run, and which concerns its failure.
- * Layer: tester/debug/diagnose. See lapses.h. */
-#include "tester/debug/diagnose/lapses.h"
+/* forbidden_steps.c - the forbidden steps of a run, and which concerns its
+ * failure. Layer: tester/debug/diagnose. See forbidden_steps.h. */
+#include "tester/debug/diagnose/forbidden_steps.h"
 
 #include <string.h>
 
@@ -8,10 +8,11 @@
 #include "sim/probe.h"
 #include "tester/debug/diagnose/witness.h"
 
-/* A full list drops its second quarter, so the first and latest lapses stay. */
-enum { LAPSES_MAX = 512 };
+/* A full list drops its second quarter, so the first and latest forbidden steps
+ * stay. */
+enum { STEPS_MAX = 512 };
 
-struct lapse {
+struct forbidden_step {
     struct claim claim;
     struct risk risk;
     bool is_unsaved;
@@ -26,7 +27,7 @@ struct matter {
 static const struct range NOTHING = {1, 0};
 
 static struct {
-    struct lapse *lapses;
+    struct forbidden_step *steps;
     size_t count;
     struct matter checked; /* the last event that the oracle has checked, */
     uint64_t checked_step; /* and its scheduling step */
@@ -67,61 +68,62 @@ static struct risk bounded(const struct witness *w, int server,
     return risk;
 }
 
-/* Each heartbeat may show the same lapse again. */
-static bool is_known(const struct lapse *lapse)
+/* Each heartbeat may show the same forbidden step again. */
+static bool is_known(const struct forbidden_step *forbidden)
 {
     for (size_t i = run.count; i-- > 0;) {
-        const struct lapse *old = &run.lapses[i];
-        if (old->claim.check == lapse->claim.check &&
-            old->claim.server == lapse->claim.server &&
-            old->is_unsaved == lapse->is_unsaved) {
-            return old->risk.kind == lapse->risk.kind &&
-                   old->risk.terms.first <= lapse->risk.terms.first &&
-                   old->risk.terms.last >= lapse->risk.terms.last &&
-                   old->risk.entries.first <= lapse->risk.entries.first &&
-                   old->risk.entries.last >= lapse->risk.entries.last;
+        const struct forbidden_step *old = &run.steps[i];
+        if (old->claim.check == forbidden->claim.check &&
+            old->claim.server == forbidden->claim.server &&
+            old->is_unsaved == forbidden->is_unsaved) {
+            return old->risk.kind == forbidden->risk.kind &&
+                   old->risk.terms.first <= forbidden->risk.terms.first &&
+                   old->risk.terms.last >= forbidden->risk.terms.last &&
+                   old->risk.entries.first <= forbidden->risk.entries.first &&
+                   old->risk.entries.last >= forbidden->risk.entries.last;
         }
     }
     return false;
 }
 
-static struct claim *add(const struct witness *w, struct lapse lapse)
+static struct claim *add(const struct witness *w,
+                         struct forbidden_step forbidden)
 {
-    LAB_ASSERT(lapse.claim.kind != NO_MISTAKE);
-    if (!run.lapses) {
-        run.lapses = lab_xcalloc(LAPSES_MAX, sizeof(*run.lapses));
+    LAB_ASSERT(forbidden.claim.kind != NO_MISTAKE);
+    if (!run.steps) {
+        run.steps = lab_xcalloc(STEPS_MAX, sizeof(*run.steps));
     }
-    if (run.count == LAPSES_MAX) {
-        memmove(run.lapses + LAPSES_MAX / 4, run.lapses + LAPSES_MAX / 2,
-                LAPSES_MAX / 2 * sizeof(*run.lapses));
-        run.count -= LAPSES_MAX / 4;
+    if (run.count == STEPS_MAX) {
+        memmove(run.steps + STEPS_MAX / 4, run.steps + STEPS_MAX / 2,
+                STEPS_MAX / 2 * sizeof(*run.steps));
+        run.count -= STEPS_MAX / 4;
     }
 
-    struct lapse *added = &run.lapses[run.count];
-    *added = lapse;
-    added->risk = bounded(w, lapse.claim.server, lapse.risk);
+    struct forbidden_step *added = &run.steps[run.count];
+    *added = forbidden;
+    added->risk = bounded(w, forbidden.claim.server, forbidden.risk);
     if (!is_known(added)) {
         run.count++;
     }
     return &added->claim;
 }
 
-struct claim *lapses_add(const struct witness *w, const struct claim *claim,
-                         struct risk risk)
+struct claim *forbidden_steps_add(const struct witness *w,
+                                  const struct claim *claim, struct risk risk)
 {
-    return add(w, (struct lapse){*claim, risk, .is_unsaved = false});
+    return add(w, (struct forbidden_step){*claim, risk, .is_unsaved = false});
 }
 
-void lapses_add_unsaved(const struct witness *w, const struct claim *claim,
-                        struct risk risk)
+void forbidden_steps_add_unsaved(const struct witness *w,
+                                 const struct claim *claim, struct risk risk)
 {
-    add(w, (struct lapse){*claim, risk, .is_unsaved = true});
+    add(w, (struct forbidden_step){*claim, risk, .is_unsaved = true});
 }
 
 /* ---- What the failure is about -------------------------------------------*/
 
 /* The oracle checks an event in the step in which listeners hear it. */
-void lapses_hear(const struct event *event)
+void forbidden_steps_hear(const struct event *event)
 {
     struct matter matter = {event->server, NOTHING, NOTHING};
     if (run.has_failed) {
@@ -170,7 +172,7 @@ static bool is_about_leaders(const struct rule *rule)
 }
 
 /* The oracle checks a Raft's deliveries before a service uses them, so a wrong
- * answer is the service's own. No lapse is about memory or speed. */
+ * answer is the service's own. No forbidden step is about memory or speed. */
 static bool is_about_raft(const struct rule *rule)
 {
     switch (rule->symptom) {
@@ -239,39 +241,41 @@ static struct matter matter_of(const struct witness *w, const struct rule *rule,
 
 /* ---- The choice ----------------------------------------------------------*/
 
-/* NULL: the term of the lapse is not known to have had a leader. */
+/* NULL: the term of the forbidden step is not known to have had a leader. */
 static const struct reign *reign_of(const struct witness *w,
-                                    const struct lapse *lapse)
+                                    const struct forbidden_step *forbidden)
 {
-    uint64_t term = lapse->risk.terms.first;
+    uint64_t term = forbidden->risk.terms.first;
     const struct reign *reign =
-        &history_of(w, lapse->claim.server)->reigns[term % TERMS_KEPT];
+        &history_of(w, forbidden->claim.server)->reigns[term % TERMS_KEPT];
     return reign->term == term ? reign : NULL;
 }
 
 static bool has_unlawful_leader(const struct witness *w,
-                                const struct lapse *lapse)
+                                const struct forbidden_step *forbidden)
 {
-    const struct reign *reign = reign_of(w, lapse);
-    return lapse->risk.kind == RISKS_ELECTION && reign && reign->is_unlawful;
+    const struct reign *reign = reign_of(w, forbidden);
+    return forbidden->risk.kind == RISKS_ELECTION && reign &&
+           reign->is_unlawful;
 }
 
-static bool concerns(const struct witness *w, const struct lapse *lapse,
+static bool concerns(const struct witness *w,
+                     const struct forbidden_step *forbidden,
                      const struct rule *rule)
 {
-    struct matter matter = matter_of(w, rule, lapse->claim.server);
-    bool has_term = overlap(lapse->risk.terms, matter.terms);
-    bool has_entry = overlap(lapse->risk.entries, matter.entries);
+    struct matter matter = matter_of(w, rule, forbidden->claim.server);
+    bool has_term = overlap(forbidden->risk.terms, matter.terms);
+    bool has_entry = overlap(forbidden->risk.entries, matter.entries);
     bool is_late_or_costly = !rule_is(rule, SAFETY) &&
                              (rule_is(rule, STUCK) || rule_is(rule, TIMING));
 
-    switch (lapse->risk.kind) {
+    switch (forbidden->risk.kind) {
     case RISKS_ELECTION:
         return has_term &&
-               (has_unlawful_leader(w, lapse) ||
-                (rule->symptom == FALSE_LEADER && lapse->is_unsaved));
+               (has_unlawful_leader(w, forbidden) ||
+                (rule->symptom == FALSE_LEADER && forbidden->is_unsaved));
     case RISKS_STALE_LEADER:
-        return has_entry && reign_of(w, lapse);
+        return has_entry && reign_of(w, forbidden);
     case RISKS_COMMIT:
         return has_entry && !is_late_or_costly;
     case RISKS_TERMS:
@@ -281,12 +285,12 @@ static bool concerns(const struct witness *w, const struct lapse *lapse,
     }
 }
 
-const struct claim *lapses_unless_misled(const struct witness *w,
-                                         const struct claim *step)
+const struct claim *forbidden_steps_unless_misled(const struct witness *w,
+                                                  const struct claim *step)
 {
-    for (size_t i = 0; step && i < run.count && &run.lapses[i].claim != step;
+    for (size_t i = 0; step && i < run.count && &run.steps[i].claim != step;
          i++) {
-        const struct lapse *old = &run.lapses[i];
+        const struct forbidden_step *old = &run.steps[i];
         if (old->claim.at <= step->at && old->claim.server != step->server &&
             old->claim.check != step->check && !old->is_unsaved &&
             (old->risk.kind >= RISKS_TERMS || has_unlawful_leader(w, old))) {
@@ -303,27 +307,28 @@ static const struct claim *earlier(const struct claim *best,
     return !best || other->proven_at < best->proven_at ? other : best;
 }
 
-struct blame lapses_blame(const struct witness *w, const struct rule *broken)
+struct blame forbidden_steps_blame(const struct witness *w,
+                                   const struct rule *broken)
 {
     bool counts_unsaved = broken && (broken->symptom == UNSAVED ||
                                      broken->symptom == FALSE_LEADER);
     const struct claim *first = NULL, *mistake = NULL;
 
     for (size_t i = 0; i < run.count; i++) {
-        const struct lapse *lapse = &run.lapses[i];
-        if (lapse->is_unsaved && !counts_unsaved) {
+        const struct forbidden_step *forbidden = &run.steps[i];
+        if (forbidden->is_unsaved && !counts_unsaved) {
             continue;
         }
 
-        first = earlier(first, &lapse->claim);
-        if (earlier(mistake, &lapse->claim) != mistake &&
+        first = earlier(first, &forbidden->claim);
+        if (earlier(mistake, &forbidden->claim) != mistake &&
             (!broken ||
-             (is_about_raft(broken) && concerns(w, lapse, broken)))) {
-            mistake = &lapse->claim;
+             (is_about_raft(broken) && concerns(w, forbidden, broken)))) {
+            mistake = &forbidden->claim;
         }
     }
 
-    mistake = lapses_unless_misled(w, mistake);
+    mistake = forbidden_steps_unless_misled(w, mistake);
     return (struct blame){
         mistake, mistake && mistake->check == first->check ? NULL : first};
 }

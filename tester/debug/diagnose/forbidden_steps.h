@@ -1,11 +1,12 @@
-/* lapses.h - the forbidden steps of a run, and which concerns its failure.
- * Layer: tester/debug/diagnose, internal; in the process of the run.
+/* forbidden_steps.h - the forbidden steps of a run, and which concerns its
+ * failure. Layer: tester/debug/diagnose, internal; in the process of the run.
  *
- * A solution may have several bugs, so a run's first lapse need not have to do
- * with its failure. Each lapse therefore says which terms or entries it puts at
- * risk. It counts as the mistake only if the failure is about one of these. */
-#ifndef TESTER_DEBUG_DIAGNOSE_LAPSES_H
-#define TESTER_DEBUG_DIAGNOSE_LAPSES_H
+ * A solution may have several bugs, so a run's first forbidden step need not
+ * have to do with its failure. Each forbidden step therefore says which terms
+ * or entries it puts at risk. It counts as the mistake only if the failure is
+ * about one of these. */
+#ifndef TESTER_DEBUG_DIAGNOSE_FORBIDDEN_STEPS_H
+#define TESTER_DEBUG_DIAGNOSE_FORBIDDEN_STEPS_H
 
 #include "tester/cluster/harness/observe.h"
 #include "tester/run/report/rules.h"
@@ -60,30 +61,31 @@ struct claim;
 struct witness;
 
 /* Keep a copy of a claim, which the caller may amend until the next call. */
-struct claim *lapses_add(const struct witness *w, const struct claim *claim,
-                         struct risk risk);
+struct claim *forbidden_steps_add(const struct witness *w,
+                                  const struct claim *claim, struct risk risk);
 
 /* The same for a reply before its save. It counts only if the broken rule is
  * about a majority, because the save may still follow. */
-void lapses_add_unsaved(const struct witness *w, const struct claim *claim,
-                        struct risk risk);
+void forbidden_steps_add_unsaved(const struct witness *w,
+                                 const struct claim *claim, struct risk risk);
 
 /* Call it for each event until the test's body ends. */
-void lapses_hear(const struct event *event);
+void forbidden_steps_hear(const struct event *event);
 
-/* Returns the step, which may be NULL. Returns NULL if an earlier lapse of
- * another kind and server may have made a correct server take it. */
-const struct claim *lapses_unless_misled(const struct witness *w,
-                                         const struct claim *step);
+/* Returns the step, which may be NULL. Returns NULL if an earlier forbidden
+ * step of another kind and server may have made a correct server take it. */
+const struct claim *forbidden_steps_unless_misled(const struct witness *w,
+                                                  const struct claim *step);
 
-/* Both are borrowed until the next lapse, and may be NULL. */
+/* Both are borrowed until the next forbidden step, and may be NULL. */
 struct blame {
     const struct claim *mistake;
-    const struct claim *other; /* the first lapse, if it is of another kind */
+    const struct claim *other; /* the first step, if it is of another kind */
 };
 
-/* Choose among the lapses so far, for a run that now ends by this rule. Without
- * a rule, the first lapse is the mistake. */
-struct blame lapses_blame(const struct witness *w, const struct rule *broken);
+/* Choose among the forbidden steps so far, for a run that now ends by this
+ * rule. Without a rule, the first forbidden step is the mistake. */
+struct blame forbidden_steps_blame(const struct witness *w,
+                                   const struct rule *broken);
 
 #endif

@@ -75,23 +75,26 @@ static void check_entry(struct witness *w, const struct passage *p,
     bool is_own = w->sent_indexes == AGREES && slot->is_started &&
                   slot->starter == p->from && slot->started_in == term;
     if (slot->sent_in == term && slot->sent.term != entry.term) {
-        lapse(w, WRONG_APPEND_SENT, p->from, NULL, to_entries_from(index),
-              "the leader of term %" PRIu64 ", server %d, sent term %" PRIu64
-              " for index %" PRIu64 ", but had earlier sent term %" PRIu64
-              " for it",
-              term, p->from, entry.term, index, slot->sent.term);
+        forbidden_step(w, WRONG_APPEND_SENT, p->from, NULL,
+                       to_entries_from(index),
+                       "the leader of term %" PRIu64
+                       ", server %d, sent term %" PRIu64 " for index %" PRIu64
+                       ", but had earlier sent term %" PRIu64 " for it",
+                       term, p->from, entry.term, index, slot->sent.term);
     } else if (is_carried && slot->sent_in == term && slot->was_carried &&
                slot->sent.command != entry.command) {
-        lapse(w, WRONG_APPEND_SENT, p->from, NULL, to_entries_from(index),
-              "the leader of term %" PRIu64 ", server %d, sent two different "
-              "commands for index %" PRIu64,
-              term, p->from, index);
+        forbidden_step(
+            w, WRONG_APPEND_SENT, p->from, NULL, to_entries_from(index),
+            "the leader of term %" PRIu64 ", server %d, sent two different "
+            "commands for index %" PRIu64,
+            term, p->from, index);
     } else if (is_own && is_carried && entry.command == slot->command &&
                entry.term != term) {
-        lapse(w, WRONG_APPEND_SENT, p->from, NULL, to_entries_from(index),
-              "the leader of term %" PRIu64 ", server %d, sent its new entry "
-              "at index %" PRIu64 " with term %" PRIu64,
-              term, p->from, index, entry.term);
+        forbidden_step(
+            w, WRONG_APPEND_SENT, p->from, NULL, to_entries_from(index),
+            "the leader of term %" PRIu64 ", server %d, sent its new entry "
+            "at index %" PRIu64 " with term %" PRIu64,
+            term, p->from, index, entry.term);
     }
     if (slot->sent_in < term || (slot->sent_in == term && is_carried)) {
         slot->sent_in = term;
@@ -183,11 +186,12 @@ void holdings_see_apply(struct witness *w, int server,
         slot->sent_in == holds->leader_term &&
         slot->sent.command == slot->command &&
         slot->sent.command != command_mark(msg->bytes)) {
-        lapse(w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-              "server %d delivered a command for index %" PRIu64
-              " that differs from the one that it had %s in term %" PRIu64,
-              server, msg->index,
-              w->servers[server].led == slot->sent_in ? "sent" : "acknowledged",
-              slot->sent_in);
+        forbidden_step(
+            w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
+            "server %d delivered a command for index %" PRIu64
+            " that differs from the one that it had %s in term %" PRIu64,
+            server, msg->index,
+            w->servers[server].led == slot->sent_in ? "sent" : "acknowledged",
+            slot->sent_in);
     }
 }

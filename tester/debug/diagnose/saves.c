@@ -56,11 +56,12 @@ void debt_is_made(struct witness *w, int server, enum debt debt)
     const struct seen *seen = &w->servers[server];
     w->has_owed = true;
     if (must_save(w)) {
-        lapses_add_unsaved(w, &seen->debts[debt].claim, risk_of(seen, debt));
+        forbidden_steps_add_unsaved(w, &seen->debts[debt].claim,
+                                    risk_of(seen, debt));
     }
 }
 
-void debt_is_lapse(struct witness *w, int server, enum debt debt)
+void debt_is_forbidden_step(struct witness *w, int server, enum debt debt)
 {
     const struct seen *seen = &w->servers[server];
     struct risk risk = risk_of(seen, debt);
@@ -68,7 +69,7 @@ void debt_is_lapse(struct witness *w, int server, enum debt debt)
     /* A server that has lost an acknowledged entry may never get it again. */
     risk.kind = debt == OWES_ENTRY ? RISKS_ENTRIES : risk.kind;
     if (is_made(&seen->debts[debt].claim)) {
-        lapses_add(w, &seen->debts[debt].claim, risk);
+        forbidden_steps_add(w, &seen->debts[debt].claim, risk);
     }
 }
 
@@ -101,7 +102,7 @@ void saves_see_crash(struct witness *w, int server)
     struct seen *seen = &w->servers[server];
     for (int debt = 0; debt < DEBTS; debt++) {
         seen->debts[debt].claim.proven_at = w->now;
-        debt_is_lapse(w, server, (enum debt)debt);
+        debt_is_forbidden_step(w, server, (enum debt)debt);
         seen->debts[debt].claim.text[0] = '\0';
     }
     seen->holds.sure = (struct position){0, 0};
@@ -138,9 +139,10 @@ static void check_term(struct witness *w, int server, const struct disk *was)
 {
     const struct disk *is = &w->servers[server].disk;
     if (is->term < was->term) {
-        lapse(w, TERM_LOWERED, server, NULL, to_terms_from(is->term),
-              "server %d lowered its saved term from %" PRIu64 " to %" PRIu64,
-              server, was->term, is->term);
+        forbidden_step(w, TERM_LOWERED, server, NULL, to_terms_from(is->term),
+                       "server %d lowered its saved term from %" PRIu64
+                       " to %" PRIu64,
+                       server, was->term, is->term);
     }
 }
 
@@ -149,15 +151,17 @@ static void check_base(struct witness *w, int server, const struct disk *was)
     const struct disk *is = &w->servers[server].disk;
     uint64_t term = slot_of(w, server, is->base)->term;
     if (is->base < was->base) {
-        lapse(w, WRONG_TRIM, server, NULL, to_entries_from(is->base),
-              "server %d moved the start of its saved log back from index "
-              "%" PRIu64 " to index %" PRIu64,
-              server, was->base, is->base);
+        forbidden_step(
+            w, WRONG_TRIM, server, NULL, to_entries_from(is->base),
+            "server %d moved the start of its saved log back from index "
+            "%" PRIu64 " to index %" PRIu64,
+            server, was->base, is->base);
     } else if (is->has_base_term && term != 0 && is->base_term != term) {
-        lapse(w, WRONG_TRIM, server, NULL, to_entries_from(is->base),
-              "server %d saved term %" PRIu64 " for snapshot index %" PRIu64
-              ", which has term %" PRIu64,
-              server, is->base_term, is->base, term);
+        forbidden_step(w, WRONG_TRIM, server, NULL, to_entries_from(is->base),
+                       "server %d saved term %" PRIu64
+                       " for snapshot index %" PRIu64
+                       ", which has term %" PRIu64,
+                       server, is->base_term, is->base, term);
     }
 }
 
@@ -210,9 +214,9 @@ static void check_log(struct witness *w, int server, const struct disk *was)
     }
     const char *reason = old ? reason_to_keep(w, server, index, *old) : NULL;
     if (reason) {
-        lapse(w, ENTRY_REMOVED, server, NULL, to_entries_from(index),
-              "server %d %s the entry at index %" PRIu64 ", which %s", server,
-              new ? "replaced" : "removed", index, reason);
+        forbidden_step(w, ENTRY_REMOVED, server, NULL, to_entries_from(index),
+                       "server %d %s the entry at index %" PRIu64 ", which %s",
+                       server, new ? "replaced" : "removed", index, reason);
     }
 }
 
@@ -231,10 +235,11 @@ static void check_leftovers(struct witness *w, int server,
             !term_at(was, index - 1, &before_was) || before_was == before) {
             continue;
         }
-        lapse(w, CONFLICT_KEPT, server, NULL, to_entries_from(index),
-              "server %d replaced its conflicting entry at index %" PRIu64
-              "%s, but kept the entries after it",
-              server, index - 1, index - 1 == is->base ? " by a snapshot" : "");
+        forbidden_step(
+            w, CONFLICT_KEPT, server, NULL, to_entries_from(index),
+            "server %d replaced its conflicting entry at index %" PRIu64
+            "%s, but kept the entries after it",
+            server, index - 1, index - 1 == is->base ? " by a snapshot" : "");
         return;
     }
 }
@@ -301,32 +306,34 @@ static void check_trimming(struct witness *w, int server,
                      seen->handlers == 0 &&
                      seen->pending[CALLS_SNAPSHOT].arrivals == seen->arrivals);
     if (is->base > was->base && is->base > index + !is_exact) {
-        lapse(w, WRONG_TRIM, server, NULL, to_entries_from(index),
-              "server %d trimmed its log up to index %" PRIu64
-              ", but raft_snapshot() was called for index %" PRIu64,
-              server, is->base, index);
+        forbidden_step(w, WRONG_TRIM, server, NULL, to_entries_from(index),
+                       "server %d trimmed its log up to index %" PRIu64
+                       ", but raft_snapshot() was called for index %" PRIu64,
+                       server, is->base, index);
     } else if (is->base == index && index > was->base && was->count > 0 &&
                is->count >= was->count && seen->starting == 0 &&
                seen->started <= disk_last(was) && seen->handlers == 0) {
-        lapse(w, WRONG_TRIM, server, NULL, to_entries_from(index),
-              "server %d moved the start of its log in raft_snapshot() for "
-              "index %" PRIu64 ", but kept its length, so it now ends at index "
-              "%" PRIu64 " instead of %" PRIu64,
-              server, index, disk_last(is), disk_last(was));
+        forbidden_step(
+            w, WRONG_TRIM, server, NULL, to_entries_from(index),
+            "server %d moved the start of its log in raft_snapshot() for "
+            "index %" PRIu64 ", but kept its length, so it now ends at index "
+            "%" PRIu64 " instead of %" PRIu64,
+            server, index, disk_last(is), disk_last(was));
     } else if (is->base == index && index > was->base &&
                has_moved_end(is, was)) {
-        lapse(w, WRONG_TRIM, server, NULL, to_entries_from(index),
-              "server %d trimmed its log in raft_snapshot() for index %" PRIu64
-              ", and its last entry moved from index %" PRIu64
-              " to index %" PRIu64,
-              server, index, disk_last(was), disk_last(is));
+        forbidden_step(
+            w, WRONG_TRIM, server, NULL, to_entries_from(index),
+            "server %d trimmed its log in raft_snapshot() for index %" PRIu64
+            ", and its last entry moved from index %" PRIu64
+            " to index %" PRIu64,
+            server, index, disk_last(was), disk_last(is));
     } else if (is->base == was->base && is->base < index &&
                index + is->count == disk_last(was)) {
-        lapse(w, WRONG_TRIM, server, NULL, to_entries_from(index),
-              "server %d trimmed its log in raft_snapshot() for index "
-              "%" PRIu64 ", but saved %" PRIu64
-              " as the last index of the snapshot",
-              server, index, is->base);
+        forbidden_step(w, WRONG_TRIM, server, NULL, to_entries_from(index),
+                       "server %d trimmed its log in raft_snapshot() for index "
+                       "%" PRIu64 ", but saved %" PRIu64
+                       " as the last index of the snapshot",
+                       server, index, is->base);
     }
 }
 
@@ -345,20 +352,22 @@ static void check_shift(struct witness *w, int server, const struct disk *was)
             return;
         }
     }
-    lapse(w, WRONG_TRIM, server, NULL, to_entries_from(was->base + 1),
-          "server %d saved %" PRIu64 " as the last index of its snapshot "
-          "without saving a new snapshot or trimming its log",
-          server, is->base);
+    forbidden_step(w, WRONG_TRIM, server, NULL, to_entries_from(was->base + 1),
+                   "server %d saved %" PRIu64
+                   " as the last index of its snapshot "
+                   "without saving a new snapshot or trimming its log",
+                   server, is->base);
 }
 
 static void check_size(struct witness *w, int server, struct bytes state)
 {
     uint64_t term = w->servers[server].term;
     if (state.size == 0 && term > 0 && must_save(w)) {
-        lapse(w, STATE_DAMAGED, server, NULL, to_terms_from(0),
-              "server %d passed 0 bytes to the persister as its state in "
-              "term %" PRIu64,
-              server, term);
+        forbidden_step(
+            w, STATE_DAMAGED, server, NULL, to_terms_from(0),
+            "server %d passed 0 bytes to the persister as its state in "
+            "term %" PRIu64,
+            server, term);
     }
 }
 
@@ -422,7 +431,8 @@ void saves_see(struct witness *w, int server,
     seen->snapshot_mark = command_mark(save->snapshot);
     seen->last_save = sight(w, server, 0);
     check_size(w, server, save->state);
-    /* A Raft may also change to a format of its own, so this is no lapse. */
+    /* A Raft may also change to a format of its own, so this is no forbidden
+     * step. */
     if (was.readable && w->format.type && !is_readable &&
         !is_made(&w->garbled)) {
         claim(w, STATE_DAMAGED, &w->garbled, server, NULL,
@@ -473,13 +483,14 @@ void saves_see_report(struct witness *w, int server,
         w->indexes == AGREES && was.last_index == disk_last(log) &&
         seen->report.last_index < was.last_index &&
         seen->report.term == was.term) {
-        lapse(w, ENTRY_REMOVED, server, NULL,
-              to_entries_from(seen->report.last_index + 1),
-              "server %d cut its log from index %" PRIu64 " back to index "
-              "%" PRIu64 " %s the leader of term %" PRIu64,
-              server, was.last_index, seen->report.last_index,
-              was.role == LAB_LEADER ? "while it was" : "when it became",
-              was.term);
+        forbidden_step(
+            w, ENTRY_REMOVED, server, NULL,
+            to_entries_from(seen->report.last_index + 1),
+            "server %d cut its log from index %" PRIu64 " back to index "
+            "%" PRIu64 " %s the leader of term %" PRIu64,
+            server, was.last_index, seen->report.last_index,
+            was.role == LAB_LEADER ? "while it was" : "when it became",
+            was.term);
     }
 }
 
@@ -489,11 +500,11 @@ void saves_see_term(struct witness *w, int server, uint64_t term)
 {
     const struct seen *seen = &w->servers[server];
     if (seen->restarted && seen->disk.readable && term < seen->disk.term) {
-        lapse_in(w, STATE_NOT_RESTORED, server, "raft_make",
-                 to_terms_from(term),
-                 "server %d was in term %" PRIu64
-                 " after a restart, but it had saved term %" PRIu64,
-                 server, term, seen->disk.term);
+        forbidden_step_in(w, STATE_NOT_RESTORED, server, "raft_make",
+                          to_terms_from(term),
+                          "server %d was in term %" PRIu64
+                          " after a restart, but it had saved term %" PRIu64,
+                          server, term, seen->disk.term);
     }
 }
 
@@ -510,7 +521,7 @@ void saves_see_restart(struct witness *w, int server)
     seen->restored = log && seen->report.last_index == disk_last(log);
     if (log && seen->handlers == 0 && w->reports_log && w->indexes == AGREES &&
         seen->report.last_index != disk_last(log)) {
-        lapse_in(
+        forbidden_step_in(
             w, STATE_NOT_RESTORED, server, "raft_make",
             to_entries_from(log->base),
             "server %d reported last index %" PRIu64

@@ -29,10 +29,11 @@ void senders_see_save(struct witness *w, int server)
         seen->won > 0 && entry->term > seen->won && entry->term > seen->led &&
         index > disk_last(&seen->spare) &&
         !may_have_got(w, server, index, entry->term)) {
-        lapse(w, LEADER_WITHOUT_VOTES, server, NULL, to_entries_from(index),
-              "server %d appended an entry of term %" PRIu64
-              " at index %" PRIu64 " without having won that term",
-              server, entry->term, index);
+        forbidden_step(w, LEADER_WITHOUT_VOTES, server, NULL,
+                       to_entries_from(index),
+                       "server %d appended an entry of term %" PRIu64
+                       " at index %" PRIu64 " without having won that term",
+                       server, entry->term, index);
     }
 }
 
@@ -45,11 +46,11 @@ static void check_id(struct witness *w, const struct passage *p)
         const struct seen *other = &w->servers[i];
         if (other->has_id && other->id == id && i != p->from) {
             int liar = id == p->from - group->first ? i : p->from;
-            lapse(w, WRONG_VOTE_REQUEST, liar, NULL,
-                  to_election(p->request.term),
-                  "server %d used the same candidate id, %" PRId64
-                  ", as server %d",
-                  liar, id, liar == i ? p->from : i);
+            forbidden_step(w, WRONG_VOTE_REQUEST, liar, NULL,
+                           to_election(p->request.term),
+                           "server %d used the same candidate id, %" PRId64
+                           ", as server %d",
+                           liar, id, liar == i ? p->from : i);
         }
     }
     w->servers[p->from].has_id = true;
@@ -69,10 +70,11 @@ static void check_candidacy(struct witness *w, const struct passage *p)
     }
     if (term == 0 ||
         (term > own && (!seen->disk.readable || seen->disk.term == own))) {
-        lapse(w, WRONG_VOTE_REQUEST, p->from, NULL, to_terms_from(own),
-              "server %d asked for votes with term %" PRIu64
-              ", but had reported that it was a candidate in term %" PRIu64,
-              p->from, term, own);
+        forbidden_step(
+            w, WRONG_VOTE_REQUEST, p->from, NULL, to_terms_from(own),
+            "server %d asked for votes with term %" PRIu64
+            ", but had reported that it was a candidate in term %" PRIu64,
+            p->from, term, own);
     }
 }
 
@@ -89,22 +91,24 @@ void senders_see_request(struct witness *w, const struct passage *p)
     } else if (request->last.command != 0 && request->term > 0 &&
                (request->last.term == 0 ||
                 request->last.term > request->term)) {
-        lapse(w, WRONG_APPEND_SENT, p->from, NULL,
-              to_entries_from(request_end(request)),
-              "the leader of term %" PRIu64
-              ", server %d, sent the entry at index %" PRIu64
-              " with term %" PRIu64,
-              request->term, p->from, request_end(request), request->last.term);
+        forbidden_step(w, WRONG_APPEND_SENT, p->from, NULL,
+                       to_entries_from(request_end(request)),
+                       "the leader of term %" PRIu64
+                       ", server %d, sent the entry at index %" PRIu64
+                       " with term %" PRIu64,
+                       request->term, p->from, request_end(request),
+                       request->last.term);
     } else if (log && log->term == request->term && seen->reported &&
                request->index > disk_last(log) && w->reports_log &&
                w->indexes == AGREES && request->index > seen->started &&
                request->index > seen->report.last_index + 1) {
         /* One entry may be so new that it is neither saved nor reported. */
-        lapse(w, WRONG_APPEND_SENT, p->from, NULL,
-              to_entries_from(disk_last(log)),
-              "the leader, server %d, sent an %s that refers to index %" PRIu64
-              ", but had reported a log up to index %" PRIu64,
-              p->from, p->method, request->index, seen->report.last_index);
+        forbidden_step(
+            w, WRONG_APPEND_SENT, p->from, NULL,
+            to_entries_from(disk_last(log)),
+            "the leader, server %d, sent an %s that refers to index %" PRIu64
+            ", but had reported a log up to index %" PRIu64,
+            p->from, p->method, request->index, seen->report.last_index);
     }
 }
 
@@ -120,23 +124,25 @@ void senders_see_reply(struct witness *w, const struct passage *p,
         seen->disk.readable ? seen->disk.term == shown : seen->reported;
     if (request->term < p->term_before && answer.term <= request->term &&
         (!answer.yes || request->kind == ASKS_SNAPSHOT)) {
-        lapse(w, WRONG_TERM_SENT, p->to, p, to_terms_from(request->term),
-              "server %d answered server %d's outdated %s with term %" PRIu64
-              " after it had reached term %" PRIu64,
-              p->to, p->from, p->method, answer.term, p->term_before);
+        forbidden_step(
+            w, WRONG_TERM_SENT, p->to, p, to_terms_from(request->term),
+            "server %d answered server %d's outdated %s with term %" PRIu64
+            " after it had reached term %" PRIu64,
+            p->to, p->from, p->method, answer.term, p->term_before);
     } else if (agrees && (answer.yes || request->kind != ASKS_VOTE) &&
                answer.term < request->term && answer.term == shown) {
-        lapse(w, HIGHER_TERM_IGNORED, p->to, p, to_terms_from(answer.term),
-              "server %d answered server %d's %s of term %" PRIu64
-              ", but stayed in term %" PRIu64,
-              p->to, p->from, p->method, request->term, answer.term);
+        forbidden_step(w, HIGHER_TERM_IGNORED, p->to, p,
+                       to_terms_from(answer.term),
+                       "server %d answered server %d's %s of term %" PRIu64
+                       ", but stayed in term %" PRIu64,
+                       p->to, p->from, p->method, request->term, answer.term);
     } else if (agrees && seen->reported && seen->disk.readable &&
                knows(w, OF_VOTES) && is_alone(w, p) &&
                answer.term > history_of(w, p->to)->highest_term) {
-        lapse(w, WRONG_TERM_SENT, p->to, p, to_terms_from(shown),
-              "server %d answered server %d's %s with term %" PRIu64
-              ", but had saved and reported term %" PRIu64,
-              p->to, p->from, p->method, answer.term, shown);
+        forbidden_step(w, WRONG_TERM_SENT, p->to, p, to_terms_from(shown),
+                       "server %d answered server %d's %s with term %" PRIu64
+                       ", but had saved and reported term %" PRIu64,
+                       p->to, p->from, p->method, answer.term, shown);
     }
 }
 
@@ -148,12 +154,12 @@ void senders_see_start(struct witness *w, int server,
     if (entry && log->term == call->term &&
         entry->command == command_mark(call->value) &&
         entry->term != call->term) {
-        lapse_in(w, WRONG_START, server, "raft_start",
-                 to_entries_from(call->index),
-                 "the leader of term %" PRIu64
-                 ", server %d, saved a new command at index %" PRIu64
-                 " with term %" PRIu64,
-                 call->term, server, call->index, entry->term);
+        forbidden_step_in(w, WRONG_START, server, "raft_start",
+                          to_entries_from(call->index),
+                          "the leader of term %" PRIu64
+                          ", server %d, saved a new command at index %" PRIu64
+                          " with term %" PRIu64,
+                          call->term, server, call->index, entry->term);
     }
 }
 
@@ -172,15 +178,16 @@ void senders_see_apply(struct witness *w, int server,
     const struct logged *stored =
         disk_entry(&w->servers[next.starter].disk, msg->index);
     if (next.command == command && stored && stored->command == command) {
-        lapse_in(w, WRONG_START, next.starter, "raft_start",
-                 to_entries_from(msg->index),
-                 "server %d saved a command at index %" PRIu64
-                 ", but its raft_start() had returned index %" PRIu64,
-                 next.starter, msg->index, msg->index + 1);
+        forbidden_step_in(w, WRONG_START, next.starter, "raft_start",
+                          to_entries_from(msg->index),
+                          "server %d saved a command at index %" PRIu64
+                          ", but its raft_start() had returned index %" PRIu64,
+                          next.starter, msg->index, msg->index + 1);
     } else if (next.command == command && next.starter == server) {
-        lapse(w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-              "server %d delivered a command at index %" PRIu64
-              ", but its raft_start() had returned index %" PRIu64 " for it",
-              server, msg->index, msg->index + 1);
+        forbidden_step(
+            w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
+            "server %d delivered a command at index %" PRIu64
+            ", but its raft_start() had returned index %" PRIu64 " for it",
+            server, msg->index, msg->index + 1);
     }
 }

@@ -70,16 +70,18 @@ static void cast(struct witness *w, int server, uint64_t term, int candidate,
     struct vote *vote = &w->servers[server].votes[term % TERMS_KEPT];
     if (term > 0 && vote->term == term && vote->candidate != candidate) {
         if (vote->candidate == server || candidate == server) {
-            lapse(w, TWO_VOTES, server, p, to_election(term),
-                  "server %d both asked for votes and voted for server %d in "
-                  "term %" PRIu64,
-                  server, candidate == server ? vote->candidate : candidate,
-                  term);
+            forbidden_step(
+                w, TWO_VOTES, server, p, to_election(term),
+                "server %d both asked for votes and voted for server %d in "
+                "term %" PRIu64,
+                server, candidate == server ? vote->candidate : candidate,
+                term);
         } else {
-            lapse(w, TWO_VOTES, server, p, to_election(term),
-                  "server %d voted for server %d and then for server %d in "
-                  "term %" PRIu64,
-                  server, vote->candidate, candidate, term);
+            forbidden_step(
+                w, TWO_VOTES, server, p, to_election(term),
+                "server %d voted for server %d and then for server %d in "
+                "term %" PRIu64,
+                server, vote->candidate, candidate, term);
         }
     }
     if (vote->term <= term) {
@@ -144,19 +146,21 @@ void votes_answered(struct witness *w, const struct passage *p,
         return;
     }
     if (request->term < p->term_before) {
-        lapse(w, OLD_REQUEST_ACCEPTED, p->to, p, to_election(request->term),
-              "server %d granted server %d a vote for term %" PRIu64
-              " after it had reached term %" PRIu64,
-              p->to, p->from, request->term, p->term_before);
+        forbidden_step(w, OLD_REQUEST_ACCEPTED, p->to, p,
+                       to_election(request->term),
+                       "server %d granted server %d a vote for term %" PRIu64
+                       " after it had reached term %" PRIu64,
+                       p->to, p->from, request->term, p->term_before);
     } else if (p->log_newer && has_newer_log(w, p)) {
         struct position own = latest_entry(w, p->to);
-        lapse(w, VOTE_FOR_OLDER_LOG, p->to, p, of_stale_leader(request->term),
-              "server %d voted for server %d in term %" PRIu64
-              ", although its own log (index %" PRIu64 ", term %" PRIu64
-              ") was more up to date than the request (index %" PRIu64
-              ", term %" PRIu64 ")",
-              p->to, p->from, request->term, own.index, own.term,
-              request->index, request->index_term);
+        forbidden_step(
+            w, VOTE_FOR_OLDER_LOG, p->to, p, of_stale_leader(request->term),
+            "server %d voted for server %d in term %" PRIu64
+            ", although its own log (index %" PRIu64 ", term %" PRIu64
+            ") was more up to date than the request (index %" PRIu64
+            ", term %" PRIu64 ")",
+            p->to, p->from, request->term, own.index, own.term, request->index,
+            request->index_term);
     }
     if (p->vote_preset && w->servers[p->to].saves == p->saves_before) {
         claim(w, UNASKED_VOTE, &w->kept_vote, p->to, p,
@@ -192,20 +196,20 @@ static void check_request(struct witness *w, const struct passage *p)
     if (knows_log
             ? request->index != own.index || request->index_term != own.term
             : is_newer(own, request)) {
-        lapse(w, knows_log ? WRONG_VOTE_REQUEST : ENTRIES_DENIED, p->from, NULL,
-              to_terms_from(request->term),
-              "server %d asked for votes with last index %" PRIu64
-              " and last term %" PRIu64 ", but its log had reached index "
-              "%" PRIu64 " with term %" PRIu64,
-              p->from, request->index, request->index_term, own.index,
-              own.term);
+        forbidden_step(
+            w, knows_log ? WRONG_VOTE_REQUEST : ENTRIES_DENIED, p->from, NULL,
+            to_terms_from(request->term),
+            "server %d asked for votes with last index %" PRIu64
+            " and last term %" PRIu64 ", but its log had reached index "
+            "%" PRIu64 " with term %" PRIu64,
+            p->from, request->index, request->index_term, own.index, own.term);
     } else if (request->index_term >= request->term) {
-        lapse(w, WRONG_VOTE_REQUEST, p->from, NULL,
-              to_terms_from(request->term),
-              "server %d asked for votes in term %" PRIu64
-              " with last log term %" PRIu64
-              ", but a candidate's entries are all from earlier terms",
-              p->from, request->term, request->index_term);
+        forbidden_step(w, WRONG_VOTE_REQUEST, p->from, NULL,
+                       to_terms_from(request->term),
+                       "server %d asked for votes in term %" PRIu64
+                       " with last log term %" PRIu64
+                       ", but a candidate's entries are all from earlier terms",
+                       p->from, request->term, request->index_term);
     }
 }
 
@@ -277,10 +281,11 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
     if (term == seen->led && term > 0 && !seen->has_led &&
         term >= seen->disk.term && needs_votes && must_save(w) &&
         !seen->has_asked) {
-        lapse(w, LEADER_AFTER_RESTART, server, NULL, to_terms_from(term),
-              "server %d resumed as the leader of term %" PRIu64
-              " after a restart",
-              server, term);
+        forbidden_step(w, LEADER_AFTER_RESTART, server, NULL,
+                       to_terms_from(term),
+                       "server %d resumed as the leader of term %" PRIu64
+                       " after a restart",
+                       server, term);
     }
     if (term <= seen->led) {
         return;
@@ -301,18 +306,19 @@ void votes_see_leader(struct witness *w, int server, uint64_t term,
     int votes = term == seen->stood ? __builtin_popcountll(seen->voters) : 0;
     int others = group_of(w, server)->count - 1;
     if (function) {
-        lapse_in(w, LEADER_WITHOUT_VOTES, server, function, to_election(term),
-                 "%s() said that server %d was the leader of term %" PRIu64
-                 ", but it had votes from %d of the %d other servers",
-                 function, server, term, votes, others);
+        forbidden_step_in(
+            w, LEADER_WITHOUT_VOTES, server, function, to_election(term),
+            "%s() said that server %d was the leader of term %" PRIu64
+            ", but it had votes from %d of the %d other servers",
+            function, server, term, votes, others);
     } else {
-        struct claim *made =
-            lapse(w, LEADER_WITHOUT_VOTES, server, NULL, to_election(term),
-                  "server %d acted as the leader of term %" PRIu64
-                  " with votes from %d of the %d other servers",
-                  server, term, votes, others);
+        struct claim *made = forbidden_step(
+            w, LEADER_WITHOUT_VOTES, server, NULL, to_election(term),
+            "server %d acted as the leader of term %" PRIu64
+            " with votes from %d of the %d other servers",
+            server, term, votes, others);
         if (seen->election.number == term) {
-            move_lapse(made, &seen->election);
+            move_forbidden_step(made, &seen->election);
         }
     }
 }

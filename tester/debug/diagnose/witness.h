@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
-#include "tester/debug/diagnose/lapses.h"
+#include "tester/debug/diagnose/forbidden_steps.h"
 #include "tester/debug/view/reading.h"
 #include "tester/util/server_names.h"
 
@@ -29,7 +29,7 @@ struct claim {
     const char *check;      /* its format, which identifies the check */
     enum mistake kind;      /* NO_MISTAKE: a correct server may do this, too */
     struct named_indexes indexes;
-    sim_ns at, proven_at; /* a debt is proven to be a lapse only by a crash */
+    sim_ns at, proven_at; /* only a crash proves that a debt is forbidden */
     int server;
     struct moment moment;       /* at which its place was reached */
     struct sim_site site;       /* no frames: the place is not known, */
@@ -346,7 +346,7 @@ static inline double seconds(sim_ns ns)
 
 #define SAYS(format) __attribute__((__format__(printf, format, (format) + 1)))
 
-/* ---- witness.c ----------------------------------------------------------*/
+/* ---- dispatch.c ---------------------------------------------------------*/
 
 /* A listener. */
 void witness_hear(void *witness, const struct event *event);
@@ -368,22 +368,25 @@ SAYS(6)
 void claim(const struct witness *w, enum mistake kind, struct claim *claim,
            int server, const struct passage *answered, const char *format, ...);
 
-/* The same for a step against Figure 2. Returns it as lapses_add() does. */
+/* The same for a step against Figure 2. Returns it as forbidden_steps_add()
+ * does. */
 SAYS(6)
-struct claim *lapse(struct witness *w, enum mistake kind, int server,
-                    const struct passage *answered, struct risk risk,
-                    const char *format, ...);
+struct claim *forbidden_step(struct witness *w, enum mistake kind, int server,
+                             const struct passage *answered, struct risk risk,
+                             const char *format, ...);
 
-/* The same for a lapse of which only the function is known. */
+/* The same for a forbidden step of which only the function is known. */
 SAYS(6)
-void lapse_in(struct witness *w, enum mistake kind, int server,
-              const char *function, struct risk risk, const char *format, ...);
+void forbidden_step_in(struct witness *w, enum mistake kind, int server,
+                       const char *function, struct risk risk,
+                       const char *format, ...);
 
 /* Note what a report shows for the first time. */
 void note_sightings(struct witness *w, const struct lab_state_report *report);
 
-/* The thread of a lapse only passed on what was decided at this sighting. */
-void move_lapse(struct claim *made, const struct sighting *to);
+/* The thread of a forbidden step only passed on what was decided at this
+ * sighting. */
+void move_forbidden_step(struct claim *made, const struct sighting *to);
 
 /* Add "AppendEntries of term 2 (previous index 4, 1 entry)". */
 void put_passage(struct text *text, const struct passage *p);
@@ -426,7 +429,7 @@ struct claim *debt_of(struct witness *w, int server, enum debt debt,
 
 /* A reply has just made that debt; the debt, if any, will never be paid. */
 void debt_is_made(struct witness *w, int server, enum debt debt);
-void debt_is_lapse(struct witness *w, int server, enum debt debt);
+void debt_is_forbidden_step(struct witness *w, int server, enum debt debt);
 
 /* The server's log, if what it has saved can be taken for it; else NULL. */
 const struct disk *log_of(const struct witness *w, int server);
@@ -575,8 +578,8 @@ struct moment put_first_refusal(struct text *text);
 /* Before the run, and after the witness has begun to listen. */
 void script_follow(const struct witness *w);
 
-/* After it: write numbered lines for the steps that lead to a lapse, which
- * may be NULL, and for the last ones. "": the test has played no step. */
+/* After it: write numbered lines for the steps that lead to a forbidden step,
+ * which may be NULL, and for the last ones. "": the test has played no step. */
 void script_tell(const struct claim *cause, char *lines, size_t size);
 
 /* ---- guess.c: checks a guess of RAFT_NAMES() ------------------------------*/

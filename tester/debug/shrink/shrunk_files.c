@@ -1,6 +1,6 @@
-/* story_files.c - protects the files that a new story would replace.
- * Layer: tester/debug/shrink. See story_files.h. */
-#include "tester/debug/shrink/story_files.h"
+/* shrunk_files.c - protects the files that a shrunk failure would replace.
+ * Layer: tester/debug/shrink. See shrunk_files.h. */
+#include "tester/debug/shrink/shrunk_files.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +19,7 @@ enum { SCENARIO, TAPE, PICTURE, FILE_COUNT };
 static const struct {
     const char *ending;
     const struct file_kind *kind;
-} story_files[FILE_COUNT] = {
+} shrunk_files[FILE_COUNT] = {
     [SCENARIO] = {".json", &scenario_kind},
     [TAPE] = {".tape", &tape_kind},
     [PICTURE] = {".html", &page_kind},
@@ -33,16 +33,16 @@ static struct path path_of(const char *stem, int file)
 {
     struct path path;
     snprintf(path.text, sizeof(path.text), "%s%s", stem,
-             story_files[file].ending);
+             shrunk_files[file].ending);
     return path;
 }
 
-bool story_files_claim(const char *stem, const char *option)
+bool shrunk_files_claim(const char *stem, const char *option)
 {
     bool is_claimed = true;
     for (int file = 0; is_claimed && file < FILE_COUNT; file++) {
         is_claimed = outputs_claim(path_of(stem, file).text,
-                                   story_files[file].kind, option);
+                                   shrunk_files[file].kind, option);
     }
     return is_claimed;
 }
@@ -72,7 +72,7 @@ static void find_free_stem(const char *stem, char found[PATH_MAX])
     } while (holds_for_any(is_taken, found));
 }
 
-void story_files_avoid_inputs(char stem[PATH_MAX])
+void shrunk_files_avoid_inputs(char stem[PATH_MAX])
 {
     char other[PATH_MAX];
     if (holds_for_any(outputs_is_spared, stem)) {
@@ -98,7 +98,7 @@ static bool copy_if_regular(const char *from, const char *to)
     return is_safe;
 }
 
-bool story_backup_begin(struct story_backup *backup, const char *stem)
+bool shrunk_backup_begin(struct shrunk_backup *backup, const char *stem)
 {
     LAB_ASSERT(!backup->stem);
     backup->stem = stem;
@@ -129,7 +129,7 @@ static bool keep_if_changed(const char *path, const char *copy)
     return true;
 }
 
-void story_backup_end(struct story_backup *backup)
+void shrunk_backup_end(struct shrunk_backup *backup)
 {
     if (!backup->stem) {
         return;

@@ -130,8 +130,8 @@ static void read_call(struct callers *callers, const struct event *event)
     }
 }
 
-/* The types of these calls are on no tape, but own_calls.c logs each at once. A
- * poll is dull while its answer stays the same. */
+/* The types of these calls are on no tape, but labapi_calls.c logs each at
+ * once. A poll is dull while its answer stays the same. */
 static void end_call(struct callers *callers, const char *text)
 {
     struct row *call = callers->call;

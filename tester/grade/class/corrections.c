@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "tester/grade/class/ledger_rows.h"
 #include "tester/grade/class/matching.h"
+#include "tester/grade/class/staff_rows.h"
 #include "tester/grade/points.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
@@ -22,7 +22,7 @@
 /* A row that names one member of a team corrects only that member's score. */
 static bool corrects_member(const struct reading *r)
 {
-    const struct roster *roster = r->ledger->roster;
+    const struct roster *roster = r->tables->roster;
     const struct person *person = roster->people[r->person];
     char *names = NULL;
     size_t members = 0;
@@ -48,7 +48,7 @@ static bool corrects_member(const struct reading *r)
 static void add_row(const struct reading *r, bool is_personal,
                     json_t *correction)
 {
-    const struct person *person = r->ledger->roster->people[r->person];
+    const struct person *person = r->tables->roster->people[r->person];
     char *holder = is_personal || !person->student
                        ? text_of("%d", r->person)
                        : text_of("/%s", person->student->name);
@@ -101,7 +101,7 @@ static bool read_acceptance(const struct reading *r, const char *cell,
 static double maximum_of(const struct reading *r)
 {
     const struct rubric *rubric =
-        r->part[0] ? r->ledger->whole : r->ledger->rubric;
+        r->part[0] ? r->tables->whole : r->tables->rubric;
     double maximum = 0;
     bool has_any = false;
     for (size_t i = 0; i < rubric->count; i++) {
@@ -191,11 +191,11 @@ static bool has_headings(struct reading *r)
     return has;
 }
 
-static bool read_file(const struct ledger *ledger, const char *path,
+static bool read_file(const struct staff_tables *tables, const char *path,
                       json_t *rows)
 {
     struct reading *r =
-        reading_begin(ledger, path, "points score accept reason");
+        reading_begin(tables, path, "points score accept reason");
     if (!r) {
         return false;
     }
@@ -309,15 +309,15 @@ static bool merge_file(const json_t *rows, json_t *earlier, json_t *scores)
     return ok;
 }
 
-bool corrections_read(const struct ledger *ledger)
+bool corrections_read(const struct staff_tables *tables)
 {
-    const struct decision_files *files = &ledger->options->grade.corrections;
+    const struct decision_files *files = &tables->options->grade.corrections;
     json_t *earlier = json_object(), *scores = json_object();
     bool ok = true;
 
     for (int i = 0; ok && i < files->count; i++) {
         json_t *rows = json_array();
-        ok = read_file(ledger, files->at[i], rows) &&
+        ok = read_file(tables, files->at[i], rows) &&
              merge_file(rows, earlier, scores);
         json_decref(rows);
     }

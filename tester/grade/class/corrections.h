@@ -8,9 +8,9 @@
 #ifndef TESTER_GRADE_CLASS_CORRECTIONS_H
 #define TESTER_GRADE_CLASS_CORRECTIONS_H
 
-#include "tester/grade/class/ledger.h"
+#include "tester/grade/class/staff_tables.h"
 
 /* Read all files of --corrections. False: a line says which row is wrong. */
-bool corrections_read(const struct ledger *ledger);
+bool corrections_read(const struct staff_tables *tables);
 
 #endif

@@ -1,6 +1,6 @@
-/* history.c - derives from the record of a term what came before.
- * Layer: tester/grade/class. See history.h. */
-#include "tester/grade/class/history.h"
+/* earlier_uploads.c - derives from the record of a term what came before.
+ * Layer: tester/grade/class. See earlier_uploads.h. */
+#include "tester/grade/class/earlier_uploads.h"
 
 #include "base/bytes.h"
 #include "tester/grade/class/deadline.h"
@@ -13,10 +13,11 @@ struct balance {
     double left, used;
 };
 
-struct history history_of(const json_t *deadlines, const struct rubric *rubric)
+struct earlier_uploads earlier_uploads_of(const json_t *deadlines,
+                                          const struct rubric *rubric)
 {
     size_t count = json_array_size(deadlines);
-    struct history history = {
+    struct earlier_uploads past = {
         .deadlines = deadlines,
         .now = count - 1,
         .people = people_join(deadlines),
@@ -24,32 +25,31 @@ struct history history_of(const json_t *deadlines, const struct rubric *rubric)
         .balances = lab_xcalloc(count, sizeof(struct balance *)),
         .members = lab_xcalloc(count, sizeof(json_t *)),
         .passed = json_object()};
-    history.views[history.now] = term_view_of(deadlines, history.now, rubric);
-    return history;
+    past.views[past.now] = term_view_of(deadlines, past.now, rubric);
+    return past;
 }
 
-void history_free(struct history *history)
+void earlier_uploads_free(struct earlier_uploads *past)
 {
-    for (size_t i = 0; i <= history->now; i++) {
-        term_view_free(history->views[i]);
-        free(history->balances[i]);
-        json_decref(history->members[i]);
+    for (size_t i = 0; i <= past->now; i++) {
+        term_view_free(past->views[i]);
+        free(past->balances[i]);
+        json_decref(past->members[i]);
     }
-    free(history->members);
-    free(history->balances);
-    free(history->views);
-    json_decref(history->passed);
-    people_free(history->people);
+    free(past->members);
+    free(past->balances);
+    free(past->views);
+    json_decref(past->passed);
+    people_free(past->people);
 }
 
-const json_t *history_entry(const struct history *history, size_t person,
-                            const struct term_step *step)
+const json_t *earlier_uploads_entry(const struct earlier_uploads *past,
+                                    size_t person, const struct term_step *step)
 {
     struct person_at then;
-    return people_find(history->people,
-                       (struct person_at){history->now, person}, step->number,
-                       &then)
-               ? people_entry(history->people, then)
+    return people_find(past->people, (struct person_at){past->now, person},
+                       step->number, &then)
+               ? people_entry(past->people, then)
                : NULL;
 }
 
@@ -77,8 +77,9 @@ static void raise_each(json_t *slot, const char *member, const json_t *upload)
 
 /* Most uploads pass the same tests as some other one, and then share its set.
  */
-static void add_passes(struct history *history, const struct term_step *step,
-                       const json_t *upload, json_t *slot)
+static void add_passes(struct earlier_uploads *past,
+                       const struct term_step *step, const json_t *upload,
+                       json_t *slot)
 {
     json_t *outcome = json_pack("{s:I}", "deadline", (json_int_t)step->number);
     members_copy(
@@ -87,12 +88,12 @@ static void add_passes(struct history *history, const struct term_step *step,
     char *key = json_dumps(outcome, JSON_COMPACT);
     json_decref(outcome);
 
-    if (!json_object_get(history->passed, key)) {
+    if (!json_object_get(past->passed, key)) {
         json_object_set_new(
-            history->passed, key,
-            term_view_passed(history->views[history->now], step, upload));
+            past->passed, key,
+            term_view_passed(past->views[past->now], step, upload));
     }
-    json_t *passed = json_object_get(history->passed, key);
+    json_t *passed = json_object_get(past->passed, key);
     json_t *before = json_object_get(slot, "passed");
     free(key);
 
@@ -161,7 +162,7 @@ static json_t *no_uploads(const struct term_view *view)
 
 /* One person's uploads are being added to those that a deadline sees. */
 struct gathering {
-    struct history *history;
+    struct earlier_uploads *past;
     size_t viewer; /* that deadline */
     struct person_at who;
     json_t *uploads;
@@ -169,17 +170,16 @@ struct gathering {
 
 static void add_uploads(const struct gathering *to, size_t end);
 
-static struct balance derived_balance(struct history *history,
+static struct balance derived_balance(struct earlier_uploads *past,
                                       struct person_at who,
                                       const json_t *upload)
 {
-    struct term_view **view = &history->views[who.deadline];
-    *view =
-        *view ? *view : term_view_of(history->deadlines, who.deadline, NULL);
+    struct term_view **view = &past->views[who.deadline];
+    *view = *view ? *view : term_view_of(past->deadlines, who.deadline, NULL);
     const struct rubric *rubric = (*view)->rubric;
 
     json_t *uploads = no_uploads(*view), *standing = json_object();
-    add_uploads(&(struct gathering){history, who.deadline, who, uploads},
+    add_uploads(&(struct gathering){past, who.deadline, who, uploads},
                 (*view)->count);
     json_object_update(standing, (json_t *)upload);
     json_object_del(standing, "late_days_left");
@@ -188,7 +188,7 @@ static struct balance derived_balance(struct history *history,
     member_set_number(standing, "deadline", (double)(*view)->due_time);
     member_set_text(
         standing, "zone",
-        member_text(json_array_get(history->deadlines, who.deadline), "zone"));
+        member_text(json_array_get(past->deadlines, who.deadline), "zone"));
 
     struct balance balance = {true, -1, -1};
     const json_t *granted = standing_late_days(standing);
@@ -210,26 +210,26 @@ static double number_or_unknown(const json_t *object, const char *member)
 }
 
 /* Only a deadline whose inputs could not be imported has a stored balance. */
-static struct balance balance_after(struct history *history,
+static struct balance balance_after(struct earlier_uploads *past,
                                     struct person_at who)
 {
-    const json_t *deadline = json_array_get(history->deadlines, who.deadline);
+    const json_t *deadline = json_array_get(past->deadlines, who.deadline);
     const json_t *upload =
-        deadline_upload_of(deadline, people_entry(history->people, who));
+        deadline_upload_of(deadline, people_entry(past->people, who));
     if (!json_object_get(deadline, "schedule")) {
         return (struct balance){false,
                                 number_or_unknown(upload, "late_days_left"),
                                 number_or_unknown(upload, "late_days_used")};
     }
 
-    struct balance **known = &history->balances[who.deadline];
+    struct balance **known = &past->balances[who.deadline];
     if (!*known) {
         *known =
             lab_xcalloc(json_array_size(json_object_get(deadline, "people")),
                         sizeof(struct balance));
     }
     if (!(*known)[who.index].is_derived) {
-        (*known)[who.index] = derived_balance(history, who, upload);
+        (*known)[who.index] = derived_balance(past, who, upload);
     }
     return (*known)[who.index];
 }
@@ -241,14 +241,14 @@ static struct balance balance_after(struct history *history,
 static void add_other_labs(const struct gathering *to, size_t first,
                            size_t last)
 {
-    struct history *history = to->history;
-    const struct term_view *view = history->views[to->viewer];
+    struct earlier_uploads *past = to->past;
+    const struct term_view *view = past->views[to->viewer];
     json_t *slot = json_array_get(to->uploads, last);
     for (size_t i = last + 1; i-- > first;) {
         const struct term_step *step = &view->steps[i];
         struct person_at then;
-        double left = people_find(history->people, to->who, step->number, &then)
-                          ? balance_after(history, then).left
+        double left = people_find(past->people, to->who, step->number, &then)
+                          ? balance_after(past, then).left
                           : -1;
         if (left >= 0) {
             bool replaces = first == 0 || step->is_days_only;
@@ -271,20 +271,20 @@ static void add_other_labs(const struct gathering *to, size_t first,
 
 static void add_own_lab(const struct gathering *to, size_t place)
 {
-    struct history *history = to->history;
-    const struct term_step *step = &history->views[to->viewer]->steps[place];
+    struct earlier_uploads *past = to->past;
+    const struct term_step *step = &past->views[to->viewer]->steps[place];
     struct person_at then;
-    if (!people_find(history->people, to->who, step->number, &then)) {
+    if (!people_find(past->people, to->who, step->number, &then)) {
         return;
     }
 
-    const json_t *entry = people_entry(history->people, then);
+    const json_t *entry = people_entry(past->people, then);
     const json_t *upload = deadline_upload_of(step->deadline, entry);
     json_t *slot = json_array_get(to->uploads, place);
     add_grants(upload, slot);
 
     if (json_object_size(step->graded) == 0) {
-        struct balance balance = balance_after(history, then);
+        struct balance balance = balance_after(past, then);
         if (balance.used >= 0) {
             raise_to(slot, "late_days_used", balance.used);
         } else if (balance.left >= 0) {
@@ -292,8 +292,8 @@ static void add_own_lab(const struct gathering *to, size_t place)
         }
     } else if (json_object_get(entry, "submission")) {
         add_work(upload, to->uploads, place);
-        if (to->viewer == history->now) { /* free days do not depend on it */
-            add_passes(history, step, upload, slot);
+        if (to->viewer == past->now) { /* free days do not depend on it */
+            add_passes(past, step, upload, slot);
         }
     }
 }
@@ -301,7 +301,7 @@ static void add_own_lab(const struct gathering *to, size_t place)
 /* Add those of the steps before `end`. */
 static void add_uploads(const struct gathering *to, size_t end)
 {
-    const struct term_view *view = to->history->views[to->viewer];
+    const struct term_view *view = to->past->views[to->viewer];
     size_t first = 0;
     for (size_t i = 0; i < end; i++) {
         if (view->steps[i].is_same_lab) {
@@ -334,34 +334,35 @@ static json_t *members_by_person(const json_t *deadline)
     return all;
 }
 
-static const json_t *members_with(struct history *history, struct person_at who)
+static const json_t *members_with(struct earlier_uploads *past,
+                                  struct person_at who)
 {
-    json_t **known = &history->members[who.deadline];
+    json_t **known = &past->members[who.deadline];
     if (!*known) {
         *known =
-            members_by_person(json_array_get(history->deadlines, who.deadline));
+            members_by_person(json_array_get(past->deadlines, who.deadline));
     }
     return json_array_get(*known, who.index);
 }
 
-const json_t *history_members(struct history *history, size_t person)
+const json_t *earlier_members(struct earlier_uploads *past, size_t person)
 {
-    return members_with(history, (struct person_at){history->now, person});
+    return members_with(past, (struct person_at){past->now, person});
 }
 
-static bool is_team(const struct history *history, struct person_at who)
+static bool is_team(const struct earlier_uploads *past, struct person_at who)
 {
-    return member_flag(people_entry(history->people, who), "is_team");
+    return member_flag(people_entry(past->people, who), "is_team");
 }
 
 /* A team's name stands in for its members only where they were not known. */
-static bool stands_in(const struct history *history, struct person_at team)
+static bool stands_in(const struct earlier_uploads *past, struct person_at team)
 {
     bool does = false;
     for (size_t deadline = 0; deadline < team.deadline; deadline++) {
         struct person_at then;
-        does |= people_find(history->people, team, deadline, &then) &&
-                !is_team(history, then);
+        does |= people_find(past->people, team, deadline, &then) &&
+                !is_team(past, then);
     }
     return does;
 }
@@ -371,41 +372,41 @@ static bool stands_in(const struct history *history, struct person_at team)
 static void add_others(const struct gathering *to, size_t end,
                        bool with_partners)
 {
-    const json_t *members = members_with(to->history, to->who);
+    const json_t *members = members_with(to->past, to->who);
     for (size_t i = 0; i < json_array_size(members); i++) {
         struct gathering other = *to;
         other.who.index =
             (size_t)json_integer_value(json_array_get(members, i));
         if (other.who.index != to->who.index &&
-            (is_team(to->history, other.who) ? stands_in(to->history, other.who)
-                                             : with_partners)) {
+            (is_team(to->past, other.who) ? stands_in(to->past, other.who)
+                                          : with_partners)) {
             add_uploads(&other, end);
         }
     }
 }
 
-static json_t *uploads_now(struct history *history, size_t person,
+static json_t *uploads_now(struct earlier_uploads *past, size_t person,
                            bool with_partners)
 {
-    const struct term_view *view = history->views[history->now];
+    const struct term_view *view = past->views[past->now];
     struct gathering to = {
-        history, history->now, {history->now, person}, no_uploads(view)};
-    if (!is_team(history, to.who) || stands_in(history, to.who) ||
-        json_array_size(members_with(history, to.who)) == 1) {
+        past, past->now, {past->now, person}, no_uploads(view)};
+    if (!is_team(past, to.who) || stands_in(past, to.who) ||
+        json_array_size(members_with(past, to.who)) == 1) {
         add_uploads(&to, view->count);
     }
     add_others(&to, view->count, with_partners);
     return to.uploads;
 }
 
-json_t *history_own_uploads(struct history *history, size_t person)
+json_t *earlier_own_uploads(struct earlier_uploads *past, size_t person)
 {
-    return uploads_now(history, person, false);
+    return uploads_now(past, person, false);
 }
 
-json_t *history_team_uploads(struct history *history, size_t person)
+json_t *earlier_team_uploads(struct earlier_uploads *past, size_t person)
 {
-    return uploads_now(history, person, true);
+    return uploads_now(past, person, true);
 }
 
 /* A team that goes on has one element, whose "last" grows. */
@@ -419,25 +420,25 @@ static void add_team(json_t *teams, json_t *uploads, size_t last)
     member_set_number(team, "last", (double)last);
 }
 
-json_t *history_teams(struct history *history, size_t person)
+json_t *earlier_teams(struct earlier_uploads *past, size_t person)
 {
-    const struct term_view *view = history->views[history->now];
-    struct person_at now = {history->now, person};
+    const struct term_view *view = past->views[past->now];
+    struct person_at now = {past->now, person};
     json_t *teams = json_array(), *own = NULL;
 
     /* The last turn is for the present team. */
     for (size_t place = 1; place <= view->count; place++) {
-        struct gathering to = {history, history->now, now, NULL};
+        struct gathering to = {past, past->now, now, NULL};
         bool was_there = place == view->count ||
                          (view->steps[place].is_same_lab &&
-                          people_find(history->people, now,
+                          people_find(past->people, now,
                                       view->steps[place].number, &to.who));
-        if (!was_there || json_array_size(members_with(history, to.who)) < 2) {
+        if (!was_there || json_array_size(members_with(past, to.who)) < 2) {
             continue;
         }
 
-        own = own ? own : history_own_uploads(history, person);
-        to.uploads = history_own_uploads(history, person);
+        own = own ? own : earlier_own_uploads(past, person);
+        to.uploads = earlier_own_uploads(past, person);
         add_others(&to, place, true);
         if (!json_equal(to.uploads, own)) {
             add_team(teams, to.uploads, place);

@@ -7,8 +7,8 @@
 
 #include "base/bytes.h"
 #include "tester/grade/class/links.h"
-#include "tester/grade/class/moves.h"
 #include "tester/grade/class/out_folder.h"
+#include "tester/grade/class/relocation.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
@@ -17,7 +17,7 @@ static char *export_of(const char *folder)
 {
     json_t *command = out_folder_command(folder);
     const char *recorded = links_option(command, "--gradebook");
-    char *path = recorded ? moves_find(command, folder, recorded) : NULL;
+    char *path = recorded ? relocation_find(command, folder, recorded) : NULL;
     json_decref(command);
     return path;
 }

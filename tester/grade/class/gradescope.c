@@ -176,59 +176,62 @@ bool gradescope_read_export(struct roster *roster, const char *path)
 /* ---- Its extensions -----------------------------------------------------*/
 
 /* An export is that of one assignment, and so of one deadline. */
-static bool is_due_now(const struct ledger *ledger, const struct item *item)
+static bool is_due_now(const struct staff_tables *tables,
+                       const struct item *item)
 {
-    return item->deadline != 0 && item->deadline == ledger->deadline;
+    return item->deadline != 0 && item->deadline == tables->deadline;
 }
 
 /* A part such as "strict" has tests of several deadlines, which follow the
  * parts that they need. */
-static void grant(const struct ledger *ledger, json_t *standing, time_t seconds)
+static void grant(const struct staff_tables *tables, json_t *standing,
+                  time_t seconds)
 {
-    const struct rubric *rubric = ledger->rubric;
+    const struct rubric *rubric = tables->rubric;
     for (size_t i = 0; i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
-        if (is_due_now(ledger, item) && !standing_due_with(rubric, item) &&
+        if (is_due_now(tables, item) && !standing_due_with(rubric, item) &&
             seconds > standing_get(standing, "extension", item->part)) {
             standing_set(standing, "extension", item->part, seconds);
         }
     }
 }
 
-void gradescope_grant_extensions(const struct ledger *ledger)
+void gradescope_grant_extensions(const struct staff_tables *tables)
 {
-    for (size_t i = 0; i < ledger->roster->student_count; i++) {
-        json_t *standing = ledger->roster->students[i]->standing;
-        grant(ledger, standing,
+    for (size_t i = 0; i < tables->roster->student_count; i++) {
+        json_t *standing = tables->roster->students[i]->standing;
+        grant(tables, standing,
               (time_t)member_number(standing, UNPLACED_EXTENSION));
         json_object_del(standing, UNPLACED_EXTENSION);
     }
 }
 
-static bool is_late_now(const struct ledger *ledger, const json_t *standing)
+static bool is_late_now(const struct staff_tables *tables,
+                        const json_t *standing)
 {
-    const struct rubric *rubric = ledger->rubric;
+    const struct rubric *rubric = tables->rubric;
     struct lateness *late = lab_xcalloc(rubric->count + 1, sizeof(*late));
     lateness_of_items(standing, rubric, late);
 
     bool is = false;
     for (size_t i = 0; i < rubric->count; i++) {
-        is |= is_due_now(ledger, &rubric->items[i]) && late[i].days > 0;
+        is |= is_due_now(tables, &rubric->items[i]) && late[i].days > 0;
     }
     free(late);
     return is;
 }
 
-void gradescope_remark_on_late_work(const struct ledger *ledger)
+void gradescope_remark_on_late_work(const struct staff_tables *tables)
 {
-    const struct roster *roster = ledger->roster;
+    const struct roster *roster = tables->roster;
     if (roster->layout != LAYOUT_GRADESCOPE) {
         return;
     }
 
     json_t *names = json_array();
     for (size_t i = 0; i < roster->student_count; i++) {
-        if (is_late_now(ledger, roster->students[i]->standing)) {
+        if (is_late_now(tables, roster->students[i]->standing)) {
             json_array_append_new(names, text_json(roster->students[i]->name));
         }
     }

@@ -4,7 +4,7 @@
 #ifndef TESTER_GRADE_CLASS_GRADESCOPE_H
 #define TESTER_GRADE_CLASS_GRADESCOPE_H
 
-#include "tester/grade/class/ledger.h"
+#include "tester/grade/class/staff_tables.h"
 
 #define GRADESCOPE_METADATA "submission_metadata.yml"
 
@@ -13,12 +13,12 @@
  * counts only after gradescope_grant_extensions(). */
 bool gradescope_read_export(struct roster *roster, const char *path);
 
-/* Give those extensions to the parts that are due at the ledger's deadline. */
-void gradescope_grant_extensions(const struct ledger *ledger);
+/* Give those extensions to the parts that are due at the tables' deadline. */
+void gradescope_grant_extensions(const struct staff_tables *tables);
 
 /* Once the standings are complete, remark on the work of an export that is late
  * for that deadline, since the export may lack its extension. */
-void gradescope_remark_on_late_work(const struct ledger *ledger);
+void gradescope_remark_on_late_work(const struct staff_tables *tables);
 
 /* Put the time and any extension of an autograder's submission_metadata.json
  * into a standing, for one part or for all (""). */

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "tester/grade/class/moves.h"
 #include "tester/grade/class/records.h"
+#include "tester/grade/class/relocation.h"
 #include "tester/util/append.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -60,7 +60,7 @@ static char *locate(const json_t *command, const char *folder, const char *path)
         return realpath(path, NULL);
     }
 
-    char *found = moves_find(command, folder, path);
+    char *found = relocation_find(command, folder, path);
     char *real = realpath(found, NULL);
     free(found);
     return real;

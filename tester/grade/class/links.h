@@ -2,7 +2,7 @@
  * Layer: tester/grade/class. Not thread-safe; blocks on the disk.
  *
  * A command is as in out_folder.h. Its paths are found again after a move
- * (moves.h). Its folder is NULL if it is the command of this process. */
+ * (relocation.h). Its folder is NULL if it is the command of this process. */
 #ifndef TESTER_GRADE_CLASS_LINKS_H
 #define TESTER_GRADE_CLASS_LINKS_H
 

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 
 #include "tester/grade/class/links.h"
-#include "tester/grade/class/moves.h"
+#include "tester/grade/class/relocation.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/remarks.h"
 #include "tester/util/files.h"
@@ -257,7 +257,7 @@ static void remark_on_omitted_extensions(const struct options *options)
 
     for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
         const char *value = links_value_of(pair, "--extensions");
-        char *path = value ? moves_find(command, out, value) : NULL;
+        char *path = value ? relocation_find(command, out, value) : NULL;
         bool is_omitted = path != NULL;
         for (int k = 0; is_omitted && k < given->count; k++) {
             is_omitted = !file_is_same(path, given->at[k]);

@@ -1,6 +1,6 @@
-/* moves.c - where the inputs of a batch are after its folder has moved.
- * Layer: tester/grade/class. See moves.h. */
-#include "tester/grade/class/moves.h"
+/* relocation.c - where the inputs of a batch are after its folder has moved.
+ * Layer: tester/grade/class. See relocation.h. */
+#include "tester/grade/class/relocation.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -8,7 +8,7 @@
 #include "base/bytes.h"
 #include "tester/util/text.h"
 
-const char *moves_below(const char *path, const char *folder)
+const char *relocation_below(const char *path, const char *folder)
 {
     size_t length = strlen(folder);
     return strncmp(path, folder, length) == 0 &&
@@ -26,7 +26,7 @@ static struct places roots_of(const json_t *command, const char *folder)
     char *now = realpath(folder, NULL);
 
     if (before[0] != '/' || !now) {
-        bool has_stayed = now && moves_below(now, directory);
+        bool has_stayed = now && relocation_below(now, directory);
         char *here = has_stayed ? lab_xstrdup(directory) : getcwd(NULL, 0);
         free(now);
         return (struct places){lab_xstrdup(directory),
@@ -41,8 +41,8 @@ static struct places roots_of(const json_t *command, const char *folder)
     return roots;
 }
 
-struct places moves_places(const json_t *command, const char *folder,
-                           const char *path)
+struct places relocation_places(const json_t *command, const char *folder,
+                                const char *path)
 {
     const char *directory = member_text(command, "directory");
     char *old = path[0] == '/' || !directory[0]
@@ -50,7 +50,7 @@ struct places moves_places(const json_t *command, const char *folder,
                     : text_of("%s/%s", directory, path);
 
     struct places roots = roots_of(command, folder);
-    const char *rest = moves_below(old, roots.old);
+    const char *rest = relocation_below(old, roots.old);
     char *moved = rest ? text_of("%s%s", roots.moved, rest) : lab_xstrdup(old);
 
     free(roots.moved);
@@ -58,35 +58,36 @@ struct places moves_places(const json_t *command, const char *folder,
     return (struct places){old, moved};
 }
 
-char *moves_find(const json_t *command, const char *folder, const char *path)
+char *relocation_find(const json_t *command, const char *folder,
+                      const char *path)
 {
-    struct places places = moves_places(command, folder, path);
+    struct places places = relocation_places(command, folder, path);
     bool has_stayed =
         access(places.moved, F_OK) != 0 && access(places.old, F_OK) == 0;
-    char *found = moves_label(has_stayed ? places.old : places.moved);
+    char *found = relocation_label(has_stayed ? places.old : places.moved);
 
     free(places.moved);
     free(places.old);
     return found;
 }
 
-char *moves_label(const char *real)
+char *relocation_label(const char *real)
 {
     char *here = getcwd(NULL, 0);
-    const char *rest = here ? moves_below(real, here) : NULL;
+    const char *rest = here ? relocation_below(real, here) : NULL;
     free(here);
     return lab_xstrdup(rest && rest[0] ? rest + 1 : real);
 }
 
-char *moves_relative(const char *from, const char *to)
+char *relocation_relative(const char *from, const char *to)
 {
     char *common = lab_xstrdup(from), *way = lab_xstrdup(".");
-    while (!moves_below(to, common)) {
+    while (!relocation_below(to, common)) {
         *strrchr(common, '/') = '\0';
         text_add(&way, "/..");
     }
 
-    text_add(&way, "%s", moves_below(to, common));
+    text_add(&way, "%s", relocation_below(to, common));
     free(common);
     return way;
 }

@@ -1,7 +1,7 @@
-/* moves.h - where the inputs of a batch are after its folder has moved.
+/* relocation.h - where the inputs of a batch are after its folder has moved.
  * Layer: tester/grade/class. Thread-safe; blocks on the disk; cannot fail. */
-#ifndef TESTER_GRADE_CLASS_MOVES_H
-#define TESTER_GRADE_CLASS_MOVES_H
+#ifndef TESTER_GRADE_CLASS_RELOCATION_H
+#define TESTER_GRADE_CLASS_RELOCATION_H
 
 #include <jansson.h>
 
@@ -12,22 +12,23 @@ struct places {
 };
 
 /* For a path in the command (out_folder.h) of the batch that is in `folder`. */
-struct places moves_places(const json_t *command, const char *folder,
-                           const char *path);
+struct places relocation_places(const json_t *command, const char *folder,
+                                const char *path);
 
 /* The one of these two places that has the file, or else the second, as seen
  * from the current folder. After a whole term has been copied, that is the
  * copy's file. The caller frees it. */
-char *moves_find(const json_t *command, const char *folder, const char *path);
+char *relocation_find(const json_t *command, const char *folder,
+                      const char *path);
 
 /* The rest of a path that lies in this folder, from its slash on; or NULL. */
-const char *moves_below(const char *path, const char *folder);
+const char *relocation_below(const char *path, const char *folder);
 
 /* A real path as seen from the current folder, if it lies in that. The caller
  * frees it. */
-char *moves_label(const char *real);
+char *relocation_label(const char *real);
 
 /* The way from one real path to another, for the caller to free. */
-char *moves_relative(const char *from, const char *to);
+char *relocation_relative(const char *from, const char *to);
 
 #endif

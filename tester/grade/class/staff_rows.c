@@ -1,6 +1,6 @@
-/* ledger_rows.c - goes through the rows of one of the staff's tables.
- * Layer: tester/grade/class. See ledger_rows.h. */
-#include "tester/grade/class/ledger_rows.h"
+/* staff_rows.c - goes through the rows of one of the staff's tables.
+ * Layer: tester/grade/class. See staff_rows.h. */
+#include "tester/grade/class/staff_rows.h"
 
 #include <string.h>
 
@@ -29,7 +29,7 @@ bool cell_is_blank(const char *cell)
 
 json_t *reading_standing(const struct reading *r)
 {
-    const struct person *person = r->ledger->roster->people[r->person];
+    const struct person *person = r->tables->roster->people[r->person];
     return roster_standing(person);
 }
 
@@ -37,7 +37,7 @@ bool reading_give(struct reading *r, const char *member, const char *part,
                   time_t value)
 {
     const struct student *student =
-        r->ledger->roster->people[r->person]->student;
+        r->tables->roster->people[r->person]->student;
     char *own = text_of("%d %s %s", r->person, member, part);
     char *shared =
         text_of("/%s/%s %s", student ? student->name : own, member, part);
@@ -77,7 +77,7 @@ bool reading_time(const struct reading *r, const char *text, time_t *when)
     *when = STANDING_ON_TIME;
     const char *flaw = strcasecmp(text, "on time") == 0
                            ? NULL
-                           : timestamp_parse(text, r->ledger->hints, when);
+                           : timestamp_parse(text, r->tables->hints, when);
     return !flaw || table_complain(&r->table, r->row, "'%s' %s", text, flaw);
 }
 
@@ -93,7 +93,7 @@ static bool read_part(struct reading *r)
     char *cell = reading_cell(r, r->part_column);
     r->part = cell_is_blank(cell) || strcasecmp(cell, "all") == 0
                   ? r->file_part
-                  : ledger_part(r->ledger->rubric, cell);
+                  : staff_tables_part(r->tables->rubric, cell);
     bool ok =
         r->part ||
         table_complain(&r->table, r->row,
@@ -153,7 +153,7 @@ static struct mentions mentions_of(struct reading *r)
     struct mentions all = {NULL, 0};
     bool is_grades = matching_is_grades(&r->table);
     for (r->row = r->table.first; r->row < r->table.count; r->row++) {
-        if (matching_is_filler(r->ledger->roster, &r->table, r->row)) {
+        if (matching_is_filler(r->tables->roster, &r->table, r->row)) {
             continue;
         }
         json_t *identity = matching_identity(&r->table, r->row, r->other);
@@ -165,7 +165,7 @@ static struct mentions mentions_of(struct reading *r)
                        r->table.path, table_line(&r->table, r->row),
                        member_text(identity, "label"));
             } else if (identity && !r->is_grant) {
-                others_add_row(r->ledger->others, identity);
+                others_add_row(r->tables->others, identity);
             }
         } else if (!is_grades || !add_members(r, &all)) {
             add_mention(&all, r->row, json_incref(identity));
@@ -186,13 +186,13 @@ static bool names_submission(const struct reading *r)
               strcmp(cell, r->label) == 0;
         free(cell);
     }
-    return may && roster_find(r->ledger->roster, r->label) != NULL;
+    return may && roster_find(r->tables->roster, r->label) != NULL;
 }
 
 /* A row that names a team's submission need not be about its first member. */
 static void learn_ids(const struct reading *r, const struct mention *mention)
 {
-    const struct roster *roster = r->ledger->roster;
+    const struct roster *roster = r->tables->roster;
     const struct person *person = roster->people[r->person];
     bool is_sure = mention->match.person >= 0 && !person->is_team &&
                    !matching_is_grades(&r->table);
@@ -218,7 +218,7 @@ static void learn_ids(const struct reading *r, const struct mention *mention)
  */
 static bool may_enrol(const struct reading *r)
 {
-    return r->is_grant && r->ledger->is_whole_class && !r->table.is_old &&
+    return r->is_grant && r->tables->is_whole_class && !r->table.is_old &&
            !matching_is_grades(&r->table);
 }
 
@@ -235,15 +235,15 @@ static bool read_mention(struct reading *r, const struct mention *mention,
             matching_is_grades(&r->table)
                 ? reading_cell(r, table_column(&r->table, "submission"))
                 : matching_repository(&r->table, r->row);
-        if (roster_find(r->ledger->roster, submission)) {
+        if (roster_find(r->tables->roster, submission)) {
             r->person =
-                matching_find_name(r->ledger->roster, submission).person;
+                matching_find_name(r->tables->roster, submission).person;
         }
         free(submission);
     }
     if (r->person == MATCH_NOBODY && may_enrol(r)) {
-        r->person = others_enrol(r->ledger->others, mention->identity,
-                                 r->ledger->roster);
+        r->person = others_enrol(r->tables->others, mention->identity,
+                                 r->tables->roster);
     }
 
     if (r->person >= 0) {
@@ -270,7 +270,7 @@ static bool has_only_parts(struct reading *r, size_t column)
     for (r->row = r->table.first; r->row < r->table.count; r->row++) {
         char *cell = reading_cell(r, (int)column);
         filled += !cell_is_blank(cell) && strcasecmp(cell, "all") != 0;
-        parts += ledger_part(r->ledger->rubric, cell) != NULL;
+        parts += staff_tables_part(r->tables->rubric, cell) != NULL;
         free(cell);
     }
     return parts > 0 && parts == filled;
@@ -306,9 +306,9 @@ bool reading_rows(struct reading *r, bool (*read_row)(struct reading *))
         return false;
     }
 
-    same_ids_find(r->ledger->roster, &r->table, r->other);
+    same_ids_find(r->tables->roster, &r->table, r->other);
     struct mentions all = mentions_of(r);
-    bool ok = mentions_match(r->ledger->roster, &r->table, all.at, all.count);
+    bool ok = mentions_match(r->tables->roster, &r->table, all.at, all.count);
     for (size_t i = 0; i < all.count; i++) {
         ok = ok && read_mention(r, &all.at[i], read_row);
         json_decref(all.at[i].identity);
@@ -318,7 +318,7 @@ bool reading_rows(struct reading *r, bool (*read_row)(struct reading *))
 }
 
 /* Takes over the table. NULL: it was not read. */
-static struct reading *reading_of(const struct ledger *ledger,
+static struct reading *reading_of(const struct staff_tables *tables,
                                   struct table *table, bool was_read)
 {
     if (!was_read) {
@@ -327,7 +327,7 @@ static struct reading *reading_of(const struct ledger *ledger,
     }
 
     struct reading *r = lab_xcalloc(1, sizeof(*r));
-    r->ledger = ledger;
+    r->tables = tables;
     r->table = *table;
     r->file_part = "";
     r->given = json_object();
@@ -336,21 +336,21 @@ static struct reading *reading_of(const struct ledger *ledger,
     return r;
 }
 
-struct reading *reading_begin(const struct ledger *ledger, const char *path,
-                              const char *headings)
+struct reading *reading_begin(const struct staff_tables *tables,
+                              const char *path, const char *headings)
 {
     struct table table;
-    bool was_read = given_table_read(&table, ledger->options, path, headings);
-    return reading_of(ledger, &table, was_read);
+    bool was_read = given_table_read(&table, tables->options, path, headings);
+    return reading_of(tables, &table, was_read);
 }
 
-struct reading *reading_skim(const struct ledger *ledger, const char *path,
-                             const char *headings)
+struct reading *reading_skim(const struct staff_tables *tables,
+                             const char *path, const char *headings)
 {
     struct table table;
     struct table_file file = {.path = path, .is_skimmed = true};
     bool was_read = table_read(&table, file, headings);
-    return reading_of(ledger, &table, was_read);
+    return reading_of(tables, &table, was_read);
 }
 
 int reading_use_column(struct reading *r, const char *headings)
@@ -364,7 +364,7 @@ int reading_use_column(struct reading *r, const char *headings)
 
 bool reading_knows_all(const struct reading *r)
 {
-    if (!r->strangers || !r->ledger->is_whole_class) {
+    if (!r->strangers || !r->tables->is_whole_class) {
         return true;
     }
 
@@ -377,7 +377,7 @@ bool reading_knows_all(const struct reading *r)
 
 bool reading_end(struct reading *r, bool ok)
 {
-    if (ok && r->strangers && r->ledger->is_whole_class) {
+    if (ok && r->strangers && r->tables->is_whole_class) {
         remark(REMARK_INPUT, NULL, "in %s, nobody is known as %s",
                r->table.path, r->strangers);
     } else if (ok && r->strangers && r->is_grant) {
@@ -385,9 +385,9 @@ bool reading_end(struct reading *r, bool ok)
                "in %s, the rows for %s do not apply, because no "
                "submission here has such a name%s%s",
                r->table.path, r->strangers,
-               r->ledger->roster->student_count == 1 ? "; this one is " : "",
-               r->ledger->roster->student_count == 1
-                   ? r->ledger->roster->students[0]->name
+               r->tables->roster->student_count == 1 ? "; this one is " : "",
+               r->tables->roster->student_count == 1
+                   ? r->tables->roster->students[0]->name
                    : "");
     }
     table_free(&r->table);

@@ -1,16 +1,16 @@
-/* ledger_rows.h - goes through the rows of one of the staff's tables, and finds
- * the people that they mean. For ledger.c and corrections.c.
+/* staff_rows.h - goes through the rows of one of the staff's tables, and finds
+ * the people that they mean. For staff_tables.c and corrections.c.
  * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
  * that return false have printed why. */
-#ifndef TESTER_GRADE_CLASS_LEDGER_ROWS_H
-#define TESTER_GRADE_CLASS_LEDGER_ROWS_H
+#ifndef TESTER_GRADE_CLASS_STAFF_ROWS_H
+#define TESTER_GRADE_CLASS_STAFF_ROWS_H
 
-#include "tester/grade/class/ledger.h"
+#include "tester/grade/class/staff_tables.h"
 #include "tester/grade/class/table.h"
 
 /* One table, and the row that is being read. */
 struct reading {
-    const struct ledger *ledger;
+    const struct staff_tables *tables;
     struct table table;
     const char *file_part;
     int part_column, date_column;
@@ -28,12 +28,12 @@ struct reading {
 };
 
 /* NULL: the file cannot be read. */
-struct reading *reading_begin(const struct ledger *ledger, const char *path,
-                              const char *headings);
+struct reading *reading_begin(const struct staff_tables *tables,
+                              const char *path, const char *headings);
 
 /* The same for a file of which only the headings and the parts are wanted. */
-struct reading *reading_skim(const struct ledger *ledger, const char *path,
-                             const char *headings);
+struct reading *reading_skim(const struct staff_tables *tables,
+                             const char *path, const char *headings);
 
 /* Mark the column that has one of these headings as one that names nobody.
  * Returns 1 if the table has it, and otherwise 0. */

@@ -1,15 +1,15 @@
-/* ledger.c - reads the staff's tables of times and extensions.
- * Layer: tester/grade/class. See ledger.h. */
-#include "tester/grade/class/ledger.h"
+/* staff_tables.c - reads the staff's tables of times and extensions.
+ * Layer: tester/grade/class. See staff_tables.h. */
+#include "tester/grade/class/staff_tables.h"
 
 #include <fnmatch.h>
 #include <math.h>
 #include <string.h>
 
 #include "base/bytes.h"
-#include "tester/grade/class/ledger_rows.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/same_ids.h"
+#include "tester/grade/class/staff_rows.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
 #include "tester/util/complain.h"
@@ -22,7 +22,7 @@
 #define HEADINGS_OF_DAYS      "days extension extensiondays extradays"
 #define HEADINGS_OF_LATE_DAYS "latedays latedaysleft freedays freelatedays"
 
-const char *ledger_part(const struct rubric *rubric, const char *name)
+const char *staff_tables_part(const struct rubric *rubric, const char *name)
 {
     for (size_t i = 0; i < json_array_size(rubric->documents); i++) {
         const json_t *parts =
@@ -43,14 +43,14 @@ static bool is_chosen(const struct rubric *rubric, const json_t *names,
     bool is = json_array_size(names) == 0;
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
-        is |= !name || !ledger_part(rubric, name) ||
+        is |= !name || !staff_tables_part(rubric, name) ||
               strcasecmp(name, item->part) == 0;
     }
     return is;
 }
 
-time_t ledger_deadline(const struct rubric *rubric, const json_t *names,
-                       const json_t *graded)
+time_t staff_tables_deadline(const struct rubric *rubric, const json_t *names,
+                             const json_t *graded)
 {
     time_t last = 0;
     for (size_t i = 0; i < rubric->count; i++) {
@@ -89,7 +89,7 @@ static void find_part_column(struct reading *r)
     r->row = r->table.first;
     for (size_t k = 1; !r->table.headings && k < r->table.columns; k++) {
         char *cell = reading_cell(r, (int)k);
-        if (ledger_part(r->ledger->rubric, cell)) {
+        if (staff_tables_part(r->tables->rubric, cell)) {
             r->part_column = (int)k;
             r->other[k] = true;
         }
@@ -106,7 +106,7 @@ static bool find_time_columns(struct reading *r)
     for (size_t k = 0; k < table->columns; k++) {
         char *heading = table_cell(table, table->first - 1, k);
         if (has_time(r, k)) {
-            r->time_parts[k] = ledger_part(r->ledger->rubric, heading);
+            r->time_parts[k] = staff_tables_part(r->tables->rubric, heading);
             r->other[k] = r->time_parts[k] != NULL;
             of_parts += r->other[k];
             unnamed += !r->other[k];
@@ -166,14 +166,14 @@ static bool read_moodle_deadline(const struct reading *r, time_t *until)
  * need. */
 static bool read_moodle_extension(struct reading *r)
 {
-    const struct rubric *rubric = r->ledger->rubric;
+    const struct rubric *rubric = r->tables->rubric;
     time_t until;
     bool ok = read_moodle_deadline(r, &until);
     for (size_t i = 0; ok && i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
         bool is_meant = r->part[0] ? strcmp(item->part, r->part) == 0
                                    : !standing_due_with(rubric, item) &&
-                                         item->deadline >= r->ledger->deadline;
+                                         item->deadline >= r->tables->deadline;
         if (is_meant && until > item->deadline) {
             ok = reading_give(r, "until", item->part, until);
         }
@@ -183,7 +183,7 @@ static bool read_moodle_extension(struct reading *r)
 
 static bool is_after_a_deadline(const struct reading *r, time_t when)
 {
-    const struct rubric *rubric = r->ledger->rubric;
+    const struct rubric *rubric = r->tables->rubric;
     bool is = false;
     for (size_t i = 0; !is && i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
@@ -199,7 +199,7 @@ static void compare_with_tag(struct reading *r)
 {
     enum { QUEUE_S = 600 }; /* allowed for the wait for a runner */
     const struct student *student =
-        r->ledger->roster->people[r->person]->student;
+        r->tables->roster->people[r->person]->student;
     time_t counted = standing_get(reading_standing(r), "submitted", r->part);
     if (!student || counted <= STANDING_ON_TIME) {
         return;
@@ -261,11 +261,11 @@ static void skip_unknown_headings(struct reading *r)
     r->table.first += !r->table.headings && !has_digits && r->table.count > 1;
 }
 
-bool ledger_read_times(const struct ledger *ledger, const char *path,
-                       const char *part)
+bool staff_tables_read_times(const struct staff_tables *tables,
+                             const char *path, const char *part)
 {
     struct reading *r =
-        reading_begin(ledger, path, HEADINGS_OF_PEOPLE " " HEADINGS_OF_TIMES);
+        reading_begin(tables, path, HEADINGS_OF_PEOPLE " " HEADINGS_OF_TIMES);
     if (!r) {
         return false;
     }
@@ -277,12 +277,12 @@ bool ledger_read_times(const struct ledger *ledger, const char *path,
                (find_time_columns(r) && reading_rows(r, read_time_row)));
 }
 
-bool ledger_add_timed_parts(const struct rubric *rubric, const char *path,
-                            json_t *parts)
+bool staff_tables_add_timed_parts(const struct rubric *rubric, const char *path,
+                                  json_t *parts)
 {
-    struct ledger ledger = {.rubric = rubric};
+    struct staff_tables tables = {.rubric = rubric};
     struct reading *r =
-        reading_skim(&ledger, path, HEADINGS_OF_PEOPLE " " HEADINGS_OF_TIMES);
+        reading_skim(&tables, path, HEADINGS_OF_PEOPLE " " HEADINGS_OF_TIMES);
     if (!r) {
         return false;
     }
@@ -291,16 +291,18 @@ bool ledger_add_timed_parts(const struct rubric *rubric, const char *path,
 
     for (size_t k = 0; k < r->table.columns; k++) {
         char *heading = table_cell(&r->table, r->table.first - 1, k);
-        if (ledger_part(rubric, heading) && has_time(r, k)) {
-            json_object_set(parts, ledger_part(rubric, heading), json_true());
+        if (staff_tables_part(rubric, heading) && has_time(r, k)) {
+            json_object_set(parts, staff_tables_part(rubric, heading),
+                            json_true());
         }
         free(heading);
     }
 
     for (r->row = r->table.first; r->row < r->table.count; r->row++) {
         char *cell = reading_cell(r, r->part_column);
-        if (ledger_part(rubric, cell)) {
-            json_object_set(parts, ledger_part(rubric, cell), json_true());
+        if (staff_tables_part(rubric, cell)) {
+            json_object_set(parts, staff_tables_part(rubric, cell),
+                            json_true());
         }
         free(cell);
     }
@@ -362,10 +364,11 @@ static void warn_of_unknown_columns(const struct reading *r)
     }
 }
 
-bool ledger_read_extensions(const struct ledger *ledger, const char *path)
+bool staff_tables_read_extensions(const struct staff_tables *tables,
+                                  const char *path)
 {
     struct reading *r = reading_begin(
-        ledger, path,
+        tables, path,
         HEADINGS_OF_DEADLINES " " HEADINGS_OF_DAYS " " HEADINGS_OF_LATE_DAYS);
     if (!r) {
         return false;

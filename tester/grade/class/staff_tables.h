@@ -1,16 +1,16 @@
-/* ledger.h - reads the staff's tables of times and extensions into the
+/* staff_tables.h - reads the staff's tables of times and extensions into the
  * standings of a roster. corrections.h reads the third kind. Layer:
  * tester/grade/class. Not thread-safe; blocks on the disk. Functions that
  * return false have printed why. The columns: docs/deadlines.md. */
-#ifndef TESTER_GRADE_CLASS_LEDGER_H
-#define TESTER_GRADE_CLASS_LEDGER_H
+#ifndef TESTER_GRADE_CLASS_STAFF_TABLES_H
+#define TESTER_GRADE_CLASS_STAFF_TABLES_H
 
 #include "tester/grade/class/roster.h"
 #include "tester/run/rubric/rubric.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/timestamp.h"
 
-struct ledger {
+struct staff_tables {
     struct roster *roster;
     /* People whom other files name, and whom the roster may lack because they
      * have handed in nothing. */
@@ -19,29 +19,30 @@ struct ledger {
     const struct rubric *rubric, *whole; /* as in struct terms */
     struct time_hints hints;
     bool is_whole_class; /* so a row that fits nobody is worth a word */
-    time_t deadline;     /* see ledger_deadline() */
+    time_t deadline;     /* see staff_tables_deadline() */
 };
 
 /* part: the one that the whole file is about, or "". */
-bool ledger_read_times(const struct ledger *ledger, const char *path,
-                       const char *part);
+bool staff_tables_read_times(const struct staff_tables *tables,
+                             const char *path, const char *part);
 
 /* In a whole class, a row that fits nobody is an error. */
-bool ledger_read_extensions(const struct ledger *ledger, const char *path);
+bool staff_tables_read_extensions(const struct staff_tables *tables,
+                                  const char *path);
 
 /* Add to a set, which is an object, the parts that a table of times names in
  * its own cells or headings. Only the rubric's documents are used. */
-bool ledger_add_timed_parts(const struct rubric *rubric, const char *path,
-                            json_t *parts);
+bool staff_tables_add_timed_parts(const struct rubric *rubric, const char *path,
+                                  json_t *parts);
 
 /* The rubric's own spelling of a part, graded now or not; NULL if it has no
  * such part. The result is borrowed from the rubric. */
-const char *ledger_part(const struct rubric *rubric, const char *name);
+const char *staff_tables_part(const struct rubric *rubric, const char *name);
 
 /* The deadline that a batch with this list of NAMES is for, or 0. A part brings
  * along those that need it, which may be due later and do not count. `graded`
  * is the set of the names of its items, or NULL for all of the rubric's. */
-time_t ledger_deadline(const struct rubric *rubric, const json_t *names,
-                       const json_t *graded);
+time_t staff_tables_deadline(const struct rubric *rubric, const json_t *names,
+                             const json_t *graded);
 
 #endif

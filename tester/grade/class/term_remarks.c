@@ -8,9 +8,9 @@
 #include "tester/util/text.h"
 
 struct review {
-    const struct ledger *ledger;
+    const struct staff_tables *tables;
     const struct term *term;
-    const struct history *history;
+    const struct earlier_uploads *past;
     const struct term_step *first, *end;
     json_t *said; /* a set, since the members of a team share their remarks */
 };
@@ -84,7 +84,7 @@ static void review_staleness(const struct review *review,
  */
 static void review_repetition(const struct review *review)
 {
-    const struct rubric *rubric = review->ledger->rubric;
+    const struct rubric *rubric = review->tables->rubric;
     json_t *all = json_object();
     for (const struct term_step *at = review->first; at < review->end; at++) {
         json_object_update(all, at->due);
@@ -107,7 +107,7 @@ static void review_ids(const struct review *review,
                        const struct term_step *step)
 {
     for (enum id_kind kind = 0; kind < ID_OTHER; kind++) {
-        if (people_ignore_ids(review->history->people, step->number, kind)) {
+        if (people_ignore_ids(review->past->people, step->number, kind)) {
             remark(REMARK_INPUT, NULL,
                    "most people have another %s here than in %s, so those whom "
                    "no id identifies are matched by name",
@@ -125,9 +125,9 @@ static void review_leavers(const struct review *review,
     for (size_t i = 0; (entry = member_at(step->deadline, "people", i)); i++) {
         struct person_at now;
         if (!member_flag(entry, "is_team") &&
-            !people_find(review->history->people,
-                         (struct person_at){step->number, i},
-                         review->history->now, &now)) {
+            !people_find(review->past->people,
+                         (struct person_at){step->number, i}, review->past->now,
+                         &now)) {
             text_add(&names, "%s'%s'", names ? ", " : "",
                      member_text(entry, "name"));
         }
@@ -144,18 +144,17 @@ static void review_leavers(const struct review *review,
 
 static void review_identity(const struct review *review, size_t index)
 {
-    const struct person *person = review->ledger->roster->people[index];
+    const struct person *person = review->tables->roster->people[index];
     struct person_at other;
-    enum doubt_kind doubt =
-        people_doubt(review->history->people, index, &other);
+    enum doubt_kind doubt = people_doubt(review->past->people, index, &other);
     if (doubt == DOUBT_NONE || person->is_team ||
-        other.deadline == review->history->now) {
+        other.deadline == review->past->now) {
         return;
     }
 
     const char *submission = person->student ? person->student->name : NULL;
     const char *name =
-        member_text(people_entry(review->history->people, other), "name");
+        member_text(people_entry(review->past->people, other), "name");
     const char *label = label_of(review, other.deadline);
     if (doubt == DOUBT_ID_ALONE) {
         remark(
@@ -238,10 +237,10 @@ static void review_upload(const struct review *review,
 
 static void review_person(const struct review *review, size_t index)
 {
-    const struct person *person = review->ledger->roster->people[index];
+    const struct person *person = review->tables->roster->people[index];
     const char *passed_in = NULL;
     for (const struct term_step *at = review->first; at < review->end; at++) {
-        const json_t *entry = history_entry(review->history, index, at);
+        const json_t *entry = earlier_uploads_entry(review->past, index, at);
         if (!entry || member_flag(entry, "is_team") ||
             json_object_size(at->graded) == 0) {
             continue;
@@ -266,18 +265,19 @@ static void review_person(const struct review *review, size_t index)
     }
 }
 
-void term_remarks_add(const struct ledger *ledger, const struct term *term,
-                      const struct history *history,
+void term_remarks_add(const struct staff_tables *tables,
+                      const struct term *term,
+                      const struct earlier_uploads *past,
                       const struct options *options)
 {
-    const struct term_view *view = history->views[history->now];
+    const struct term_view *view = past->views[past->now];
     struct review review = {
-        ledger,       term, history, view->steps, view->steps + view->count,
+        tables,       term, past, view->steps, view->steps + view->count,
         json_object()};
 
     /* One submission is graded like this, too, and the class is not known then.
      */
-    bool is_class = ledger->is_whole_class && view->count > 0;
+    bool is_class = tables->is_whole_class && view->count > 0;
     if (is_class) {
         review_batches(&review, options);
     }
@@ -292,8 +292,8 @@ void term_remarks_add(const struct ledger *ledger, const struct term *term,
         }
     }
 
-    for (size_t i = 0; i < ledger->roster->people_count; i++) {
-        if (is_class || ledger->roster->people_count == 1) {
+    for (size_t i = 0; i < tables->roster->people_count; i++) {
+        if (is_class || tables->roster->people_count == 1) {
             review_identity(&review, i);
         }
         if (is_class) {

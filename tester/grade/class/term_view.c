@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 #include "tester/grade/class/deadline.h"
-#include "tester/grade/class/ledger.h"
+#include "tester/grade/class/staff_tables.h"
 #include "tester/grade/standing.h"
 #include "tester/util/text.h"
 
@@ -91,7 +91,7 @@ static void find_due(struct term_view *view, const json_t *deadlines,
     const struct rubric *rubric = view->rubric;
     bool *follows = deadline_ancestors(
         deadlines, json_object_get(step->deadline, "follows"));
-    step->due_time = ledger_deadline(
+    step->due_time = staff_tables_deadline(
         rubric, json_object_get(step->deadline, "names"), step->graded);
 
     for (size_t i = 0; i < rubric->count; i++) {
@@ -155,8 +155,8 @@ struct term_view *term_view_of(const json_t *deadlines, size_t number,
         view->of_schedule = rubric_of_schedule(viewer);
     }
     view->rubric = rubric ? rubric : &view->of_schedule;
-    view->due_time =
-        ledger_deadline(view->rubric, json_object_get(viewer, "names"), NULL);
+    view->due_time = staff_tables_deadline(
+        view->rubric, json_object_get(viewer, "names"), NULL);
 
     /* A deadline follows only those before it in the record. */
     struct term_step *all = view->steps = lab_xcalloc(number + 1, sizeof(*all));

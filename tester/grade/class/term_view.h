@@ -16,7 +16,7 @@ struct term_step {
     bool is_latest;    /* no other deadline of the lab follows it */
     json_t *graded;    /* the items that it has graded, */
     json_t *due;       /* and those that it was the upload for */
-    time_t due_time;   /* see ledger_deadline() */
+    time_t due_time;   /* see staff_tables_deadline() */
 };
 
 struct term_view {

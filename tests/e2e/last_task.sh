@@ -80,7 +80,7 @@ holds 'it writes no report' test ! -e report.json
 
 echo 'int typo(' >broken.c
 shows 1 '^total +0 ' "${grade[@]}" --impl broken.c
-for damaged in '' '{"command": "grade", "status": "graded", "causes": [7, {}], "tests": {"name": 1}}'; do
+for damaged in '' '{"command": "grade", "status": "graded", "losses": [7, {}], "tests": {"name": 1}}'; do
     printf %s "$damaged" >report.json
     shows 0 '^total +1 of +1 ' "${grade[@]}"
 done

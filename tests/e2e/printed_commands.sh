@@ -135,7 +135,7 @@ solve_with() { patch -s -o raft.c "$root/tests/plugins/compact/raft.c" "$root/te
 solve_with schedule/role-checked-earlier
 repeats 'election safety' make test TEST=TestSnapshotInstallCrash2D SEEDS=1 ARGS='--policy=stall-long --lab-state=fail'
 repeats "$timeout" make grade PART=TestInitialElection2A SEEDS=1 ARGS='--time-limit=1 --policy=pct --out result'
-follow "$(jq -r '.causes[0].command' result/report.json)"
+follow "$(jq -r '.losses[0].command' result/report.json)"
 
 "$root/tests/stages/cut.sh" raft 2A >raft.c
 repeats 'a leader accepts commands' make next

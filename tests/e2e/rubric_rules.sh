@@ -33,7 +33,7 @@ refused() {
 
 scores 50 . --verbose
 has 'pass rate'
-json_has "$report" '[.causes[] | .code, .points_lost, .tests] == ["E101", 50, 2]'
+json_has "$report" '[.losses[] | .code, .points_lost, .tests] == ["E101", 50, 2]'
 scores 90 "$capped"
 json_has "$scratch/result/results.json" \
     '.score == 90 and (.output | test("next: make replay TEST=TestStrictVoteNotDurable SEED=1"))'

@@ -62,7 +62,7 @@ holds 'the command in the feedback ignores the trait too' grep -e '--traits=none
 grade learners TestLearnersAreNotElected '["RAFT_LEARNERS_MAY_LEAD"]'
 json_has "$report" '.score == 3 and .traits.accepted == "RAFT_LEARNERS_MAY_LEAD"'
 grade single TestJointDisjoint '["RAFT_REMOVED_RETIRE"]'
-json_has "$report" '.score == 1 and .causes[0].code == "E330"'
+json_has "$report" '.score == 1 and .losses[0].code == "E330"'
 grade single TestJointDisjoint '["RAFT_NO_JOINT"]'
 json_has "$report" '.score == 1'
 has 'not applicable'

@@ -63,7 +63,6 @@ def views_of_grade(case, folder, output, failure, row):
     check(leads(failure["message"], failure), case, "the report's message", failure["message"])
     check(re.search(rf"^ +-[\d.]+  {re.escape(SAYS[kind])}, in .*{row['name']}", output, re.M), case, "the losses", output)
     check(any(loss["cause"] == SAYS[kind] for loss in report["losses"]), case, "the student's losses")
-    check(all(cause["cause"] not in SAYS.values() for cause in report["causes"]), case, "causes are still symptoms")
     check(leads(shown["feedback.txt"].partition(f" {row['name']}: fail")[2], failure), case, "the feedback")
 
     platform = json.loads((folder / "picture/results.json").read_text())

@@ -13,7 +13,7 @@
 
 /* A report in which one item has failed in this test. */
 #define FAILED(item, test)                                                     \
-    "'causes': [{'first': '" item "'}], 'tests': [{'name': '" item "',"        \
+    "'losses': [{'first': '" item "'}], 'tests': [{'name': '" item "',"        \
     "'failed': 1, 'failure': {'test': '" test                                  \
     "', 'seed': '77', 'policy': 'fifo'}}]"
 
@@ -37,9 +37,14 @@ static const struct {
     {"a cause without a failed run is passed over", STATUS_PASSED,
      "'workers': ['load', '$b']",
      .report =
-         "'causes': [{'first': '$a'}, {'first': '$b'}], 'tests': [{'name':"
+         "'losses': [{'first': '$a'}, {'first': '$b'}], 'tests': [{'name':"
          "'$a', 'failed': 0}, {'name': '$b', 'failed': 1, 'failure': {'seed': "
          "'77'}}]"},
+    {"a stored report has causes instead of losses", STATUS_FAILED,
+     "'workers': ['load', '$b']",
+     "'causes': [{'first': '$b'}], 'tests': [{'name': '$b', 'failed': 1,"
+     "'failure': {'test': '$b', 'seed': '77', 'policy': 'fifo'}}]",
+     .script = "'$b': 'f'"},
     {"a check for races runs only the test that failed", STATUS_PASSED,
      "'workers': ['load', 'load', '$b', 'load', 'load', '$b']",
      .report = FAILED("races", "$b")},

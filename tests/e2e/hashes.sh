@@ -18,5 +18,5 @@ rm -f build/hashes.txt
 FOUND_HASHES=build/hashes.txt tally make -s -o raftlab -o recorded-plain platforms-native
 
 tools/release.sh hashes | comm -13 - "$released" >"$out" && [ -s "$released" ] && [ ! -s "$out" ]
-fact "seeds mean what they did in $version (if not, see docs/compatibility.md)" $?
+fact "seeds mean what they did in $version (if not, see CONTRIBUTING.md#making-a-release)" $?
 facts_end

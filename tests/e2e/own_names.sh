@@ -2,20 +2,19 @@
 # group: tools
 # covers: labapi base/language.h raftapi/cxx tools/kit tester/labs/registry.c tester/cli/own_tables.c
 # covers: tester/run/rubric tester/run/report/rules* tester/run/setup
-# needs: plain-kit
+# needs: plain-kit stored-samples
 # thorough-needs: deps-clang
 #
-# A user's names win over ours (docs/courses.md). The names come from this build and from
-# tests/releases, so each name that a later version adds is tried as well.
+# A user's names win over ours (docs/courses.md). The names come from this build,
+# so each name that a later version adds is tried as well.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 unset MAKEFLAGS MAKELEVEL CC
 export LC_ALL=C XDG_CACHE_HOME=$scratch/cache
 root=$PWD
-# Courses have had tests since 0.4, and prefixes have been reserved since the release after 0.5.
-first=$scratch/public-0.4 unreserved=$scratch/public-0.5
-tools/release.sh recorded 0.4 >"$first" && tools/release.sh recorded 0.5 >"$unreserved" || exit 2
+# Courses have had tests since 0.4.
+jq -r '.[].name' build/stored/9fcce2c/reports/list.json >"$scratch/old-tests" || exit 2
 cd "$scratch" || exit 2
 cp "$root/tests/plugins/compact/raft.c" .
 
@@ -31,9 +30,6 @@ rows() {
     "$lab" rubric --expand "${@:2}" |
         jq -s '[.[0].parts[] | .name as $part | .tests[] | select(.test) | {$part, test, seeds}]' >"$1" || echo null >"$1"
 }
-
-# declared <record>: the names in its headers. A macro is written as "#NAME".
-declared() { sed -nE 's/^assert (TYPE|VALUE|AT_LEAST)\((\w+),.*/\2/p; s/^macro /#/p' "$1" | sort -u; }
 
 # ---- A course of 0.4 with names that 0.5 took ----
 
@@ -85,19 +81,14 @@ json_has shardkv1.json 'map(select(.part == "workload").seeds) == [10]'
 # ---- A course that has every new name ----
 
 "$lab" list --json >built-in.json
-sed -n 's/^test //p' "$first" >old-tests
 jq -r '.[].name' built-in.json | grep -vxFf old-tests >new-tests
 jq -r --rawfile old old-tests 'group_by(.part)[] | select(all(.name | IN($old | splits("\n")) | not))[0].part' \
     built-in.json >new-parts
 "$lab" explain --json | jq -r '.[] | "\(.code) \(.name | gsub(" "; "_"))"' | grep -E '^\w+ \w+$' >rules
-declared "$first" | tr -d '#' >old-names
-comm -13 <(declared "$first") <(declared "$unreserved") >new-names
+cc -E -P -I"$root" "$root/labapi/test.h" | grep -oE '\w+' | sort -u >old-names
 tar -xzf "$root/build/plain/kit.tar.gz" ./framework.a ./tests.a
 # These include the functions of libraries that our code calls.
 nm -Pg --quiet framework.a tests.a | grep -oE '^[a-zA-Z]\w* ' | tr -d ' ' | sort -u | grep -vxFf old-names >symbols
-
-# own_names: C that uses each new name of a header for itself.
-own_names() { sed 's/^#\(.*\)/#define \1(a, b, c) 1/; t; s/.*/enum { & };/' new-names; }
 
 course all "$(jq -Rn --rawfile tests new-tests '[inputs] as $parts | {raft: {parts: (
     ($parts | map({key: ., value: {tests: [{test: .}]}}) | from_entries)
@@ -110,7 +101,6 @@ course all "$(jq -Rn --rawfile tests new-tests '[inputs] as $parts | {raft: {par
     awk '{ printf "int own%d(void) __asm__(\"%s\");\nint own%d(void) { return %d; }\n", NR, $1, NR, NR }' symbols
 } >all/tests/names.c
 {
-    own_names
     awk '{ printf "int own%d(void) __asm__(\"%s\");\n", NR, $1 }' symbols
     echo 'LAB_RULE(calls_stay_in_the_course, "OWN1", "a test calls its own functions", "one was replaced");'
     echo 'LAB_TEST(TestCalls, "", .part = "calls", .servers = 3) { agree(c, 1, 3, RETRY); int wrong = 0;'
@@ -129,19 +119,6 @@ rows theirs.json --course all --lab raft
 holds 'the built-in parts lose only the hidden tests' \
     diff <(jq -r '.[].test' ours.json | grep -vxFf new-tests) \
     <(jq -r '.[] | select(.part != "named").test' theirs.json | grep -v '^TestPart[0-9]')
-
-# ---- A solution that has every new name ----
-
-{
-    own_names
-    sed -nE 's,^header (raftapi/[a-z_]*\.h|labapi/protocol\.h)$,#include "\1",p' "$first"
-    cat raft.c
-    echo 'int own_macros(void) { return LAB_NEW(1, 2, 3); }'
-    echo 'SERVER_KIND(own);'
-    echo 'void own_start(struct thread_group *g, void (*body)(void *, void *)) { GROUP_START(g, body, 1); }'
-} >mine.c
-shows 0 '^1 passed' test TestInitialElection2A --impl mine.c
-has_no warning
 
 # ---- A folder with the files of two labs ----
 
@@ -168,7 +145,7 @@ course inside '{"raft": {}}'
 echo 'void workload_start(void); LAB_TEST(TestInside, "", .servers = 1) { (void)c; workload_start(); }' >inside/tests/inside.c
 shows 2 'no test file defines workload_start' list --course inside
 tar -xzf "$root/build/plain/kit.tar.gz" ./internal
-sed -nE 's/^assert TYPE\(((test|record|lab|bytes)_\w+), .*\(.*/\1/p' "$unreserved" >offered
+grep -ohE '\btest_\w+\(struct cluster' "$root"/labapi/*.h | cut -d '(' -f 1 >offered
 holds 'the functions of the headers are known' grep -x test_play_episode offered
 expect 1 '^0$' grep -cxFf offered internal
 

@@ -12,32 +12,16 @@
 
 #include "base/bytes.h"
 
-/* Our own headers use only these forms. */
 #ifdef __cplusplus
-#define RAFTLAB_NEW(type)       (new type())
-#define RAFTLAB_DELETE(pointer) (delete (pointer))
-#define RAFTLAB_EXTERN          extern "C"
-#define RAFTLAB_STATIC_ASSERT   static_assert
+#define LAB_NEW(type)       (new type())
+#define LAB_DELETE(pointer) (delete (pointer))
+#define LAB_EXTERN          extern "C"
+#define LAB_STATIC_ASSERT   static_assert
 #else
-#define RAFTLAB_NEW(type)       ((type *)lab_xcalloc(1, sizeof(type)))
-#define RAFTLAB_DELETE(pointer) free(pointer)
-#define RAFTLAB_EXTERN          extern
-#define RAFTLAB_STATIC_ASSERT   _Static_assert
-#endif
-
-/* These are older than the reserved prefix LAB_ (docs/compatibility.md), so a
- * solution may have its own. */
-#ifndef LAB_NEW
-#define LAB_NEW(type) RAFTLAB_NEW(type)
-#endif
-#ifndef LAB_DELETE
-#define LAB_DELETE(pointer) RAFTLAB_DELETE(pointer)
-#endif
-#ifndef LAB_EXTERN
-#define LAB_EXTERN RAFTLAB_EXTERN
-#endif
-#ifndef LAB_STATIC_ASSERT
-#define LAB_STATIC_ASSERT RAFTLAB_STATIC_ASSERT
+#define LAB_NEW(type)       ((type *)lab_xcalloc(1, sizeof(type)))
+#define LAB_DELETE(pointer) free(pointer)
+#define LAB_EXTERN          extern
+#define LAB_STATIC_ASSERT   _Static_assert
 #endif
 
 #endif

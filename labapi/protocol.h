@@ -47,9 +47,8 @@ struct server_config {
 #define SERVER_KIND(kind)                                                      \
     PROTOCOL_DECLARE(kind, ENTRY_KIND, #kind, NULL)                            \
     struct kind;                                                               \
-    RAFTLAB_EXTERN struct kind *kind##_make(                                   \
-        const struct server_config *config);                                   \
-    RAFTLAB_EXTERN const struct labrpc_method *const kind##_rpcs[]
+    LAB_EXTERN struct kind *kind##_make(const struct server_config *config);   \
+    LAB_EXTERN const struct labrpc_method *const kind##_rpcs[]
 
 /* Declare that servers of this kind are a key/value service. A solution also
  * defines struct KIND_clerk and these functions, which mean what clerk_make(),
@@ -57,14 +56,14 @@ struct server_config {
 #define SERVER_CLERKS(kind)                                                    \
     PROTOCOL_DECLARE(kind##_clerk, ENTRY_CLERKS, #kind, NULL)                  \
     struct kind##_clerk;                                                       \
-    RAFTLAB_EXTERN struct kind##_clerk *kind##_clerk_make(                     \
+    LAB_EXTERN struct kind##_clerk *kind##_clerk_make(                         \
         const struct clerk_config *config);                                    \
-    RAFTLAB_EXTERN struct bytes kind##_get(struct kind##_clerk *ck,            \
-                                           struct bytes key);                  \
-    RAFTLAB_EXTERN void kind##_put(struct kind##_clerk *ck, struct bytes key,  \
-                                   struct bytes value);                        \
-    RAFTLAB_EXTERN void kind##_append(struct kind##_clerk *ck,                 \
-                                      struct bytes key, struct bytes value)
+    LAB_EXTERN struct bytes kind##_get(struct kind##_clerk *ck,                \
+                                       struct bytes key);                      \
+    LAB_EXTERN void kind##_put(struct kind##_clerk *ck, struct bytes key,      \
+                               struct bytes value);                            \
+    LAB_EXTERN void kind##_append(struct kind##_clerk *ck, struct bytes key,   \
+                                  struct bytes value)
 
 /* Declare an RPC that servers of a kind handle: call_METHOD() sends it, and the
  * solution defines on_METHOD(), as labrpc.h describes. The test can call those

@@ -99,12 +99,10 @@ void labrpc_send(struct labrpc_end *end, const char *method,
 #define LABRPC_METHOD(receiver, service, method, args_record, reply_record)    \
     struct args_record;                                                        \
     struct reply_record;                                                       \
-    RAFTLAB_STATIC_ASSERT(needs_an_earlier_RECORD_named_##args_record == 0,    \
-                          "");                                                 \
-    RAFTLAB_STATIC_ASSERT(needs_an_earlier_RECORD_named_##reply_record == 0,   \
-                          "");                                                 \
-    RAFTLAB_EXTERN void on_##method(                                           \
-        struct receiver *, const struct args_record *, struct reply_record *); \
+    LAB_STATIC_ASSERT(needs_an_earlier_RECORD_named_##args_record == 0, "");   \
+    LAB_STATIC_ASSERT(needs_an_earlier_RECORD_named_##reply_record == 0, "");  \
+    LAB_EXTERN void on_##method(struct receiver *, const struct args_record *, \
+                                struct reply_record *);                        \
     static inline __attribute__((unused)) bool call_##method(                  \
         struct labrpc_end *end, const struct args_record *args,                \
         struct reply_record *reply)                                            \
@@ -131,11 +129,10 @@ void labrpc_send(struct labrpc_end *end, const char *method,
  * method has a record for its reply, but this one's is never sent. */
 #define LABRPC_MESSAGE(receiver, service, method, args_record)                 \
     struct args_record;                                                        \
-    RAFTLAB_STATIC_ASSERT(needs_an_earlier_RECORD_named_##args_record == 0,    \
-                          "");                                                 \
+    LAB_STATIC_ASSERT(needs_an_earlier_RECORD_named_##args_record == 0, "");   \
     RECORD(labrpc_no_reply_##method, BOOL(unused));                            \
-    RAFTLAB_EXTERN void on_##method(struct receiver *,                         \
-                                    const struct args_record *);               \
+    LAB_EXTERN void on_##method(struct receiver *,                             \
+                                const struct args_record *);                   \
     static inline __attribute__((unused)) void send_##method(                  \
         struct labrpc_end *end, const struct args_record *args)                \
     {                                                                          \

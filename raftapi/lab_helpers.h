@@ -74,14 +74,13 @@ LAB_HELPER void group_init(struct thread_group *group, void *owner,
 #define GROUP_START(group, body, ...)                                          \
     do {                                                                       \
         __typeof__(__VA_ARGS__) lab_value = (__VA_ARGS__);                     \
-        RAFTLAB_STATIC_ASSERT(                                                 \
+        LAB_STATIC_ASSERT(                                                     \
             !RAFTLAB_IS_POINTER(lab_value),                                    \
             "GROUP_START copies a value, so pass it without &; to "            \
             "pass a pointer, put it in a struct");                             \
-        RAFTLAB_STATIC_ASSERT(                                                 \
-            RAFTLAB_IS_PLAIN(lab_value),                                       \
-            "GROUP_START copies bytes; for an object of C++, "                 \
-            "use std::thread or lab::thread_group");                           \
+        LAB_STATIC_ASSERT(RAFTLAB_IS_PLAIN(lab_value),                         \
+                          "GROUP_START copies bytes; for an object of C++, "   \
+                          "use std::thread or lab::thread_group");             \
         group_start((group), #body, (body), &lab_value, sizeof(lab_value));    \
     } while (0)
 

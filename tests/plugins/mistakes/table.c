@@ -163,7 +163,7 @@ struct pair {
 };
 
 /* They are exported, so no optimizer can change how they are called. */
-#define CALLEE RAFTLAB_EXTERN __attribute__((noinline, weak))
+#define CALLEE LAB_EXTERN __attribute__((noinline, weak))
 
 CALLEE long term_of(struct item item)
 {
@@ -709,7 +709,7 @@ static void *run_chosen(void *unused)
     return unused;
 }
 
-RAFTLAB_EXTERN struct raft *wrapped_make(const struct raft_config *config);
+LAB_EXTERN struct raft *wrapped_make(const struct raft_config *config);
 
 /* The case ends before the Raft begins, so that their saves are ordered. */
 struct raft *raft_make(const struct raft_config *config)

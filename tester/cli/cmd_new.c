@@ -123,7 +123,7 @@ static bool new_lab(const char *top, const struct options *options)
     const json_t *lab = shipped_lab(name);
     bool is_new = !options->grade.lab || !file_exists(top, "lab.mk"),
          made = false;
-    bool ok = !is_new || make_folder(top, &made);
+    bool ok = is_new ? make_folder(top, &made) : starter_can_connect(top);
     bool needs_others = is_new && member_at(lab, "needs", 0);
     for (size_t i = 0; ok && is_new && member_at(lab, "needs", i); i++) {
         const json_t *needed = shipped_lab(description_word(lab, "needs", i));

@@ -31,7 +31,11 @@ bool starter_protocol(const char *folder, bool cxx); /* docs/protocol.md */
 /* The description of the lab at the top of a learner's folder; static. */
 const json_t *starter_top_lab(const char *top);
 
-/* Write STARTER_LOCAL anew, for this program. */
+/* False, after printing one line: the manual in STARTER_LOCAL is a link, so
+ * writing it could change an install. */
+bool starter_can_connect(const char *top);
+
+/* Check that, and write STARTER_LOCAL anew, for this program. */
 bool starter_connect(const char *top);
 
 /* Also replace the make rules and flags of each lab by today's. A file that

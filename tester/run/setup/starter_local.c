@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "tester/run/cage/sources.h"
 #include "tester/run/rubric/description.h"
@@ -64,29 +63,38 @@ static bool copy_pages(const char *base, const char *local, const char *name)
 }
 
 /* The texts link to it. A symbolic link would lead nowhere in an editor that
- * runs outside of the container. Folders of 0.5 have one, and nothing may be
- * written through it. */
+ * runs outside of the container. */
 static bool copy_manual(const char *root, const char *local)
 {
-    char *link = text_of("%s/docs", local);
     char *base = text_of(
         "%s%s", root, /* see tools/install.sh */
         file_exists(root, "docs/README.md") ? "" : "/../../share/doc/raftlab");
-    struct stat about;
-    bool ok =
-        lstat(link, &about) != 0 || S_ISDIR(about.st_mode) || unlink(link) == 0;
-    if (!ok) {
-        complain("cannot remove %s: %s", link, strerror(errno));
-    }
-    ok = ok && copy_pages(base, local, "docs") &&
-         copy_pages(base, local, "docs/pictures");
+    bool ok = copy_pages(base, local, "docs") &&
+              copy_pages(base, local, "docs/pictures");
     free(base);
-    free(link);
     return ok;
+}
+
+bool starter_can_connect(const char *top)
+{
+    char *manual = text_of("%s/" STARTER_LOCAL "/docs", top);
+    struct stat about;
+    bool is_link = lstat(manual, &about) == 0 && S_ISLNK(about.st_mode);
+    if (is_link) {
+        complain("%s is a link, and raftlab does not write through it; remove "
+                 "the link and try again",
+                 manual);
+    }
+    free(manual);
+    return !is_link;
 }
 
 bool starter_connect(const char *top)
 {
+    if (!starter_can_connect(top)) {
+        return false;
+    }
+
     char *root = program_root(), *program = program_directory();
     char *local = text_of("%s/" STARTER_LOCAL, top), *parts = NULL;
     bool ok = file_write(local, ".gitignore", bytes_of_text("*\n"));

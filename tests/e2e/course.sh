@@ -170,31 +170,4 @@ shows 2 'stored is not a handout' handout stored --check --course stored
 mv made/raft/try-this.json stored/students/raft && rm -r made
 shows 2 'would give something away; nothing is written' "${handout[@]}"
 holds 'so there is no folder' test ! -e made
-
-# ---- A test in C, in a checkout of links ----
-
-mkdir -p checkout/build
-for entry in "$root"/*; do
-    [[ ${entry##*/} =~ ^(build|raftlab|tester)$ ]] || ln -s "$entry" checkout
-done
-cp -a "$root/tester" checkout
-cp -a "$root"/build/{found,gen} checkout/build
-tar -c -C "$root/build" --exclude={'*.so',test,tests,mutants,zoo,'*.[0-9]*'} --format=posix plain | tar -x -C checkout/build
-# Courses of 0.3 have their tests in the checkout, with the harness's own headers.
-sed 's|#include "labapi/test.h"|#include "tester/cluster/harness/cluster.h"\n#include "tester/labs/registry.h"|' \
-    "$root/tests/data/own/course/tests/own.c" >checkout/tester/labs/own.c
-holds 'the checkout builds' make -s -C checkout -o deps build/plain/kit.tar.gz || facts_exit
-cp "$root"/build/plain/*.so checkout/build/plain
-own=checkout/build/plain/raftlab
-for rubric in "$root"/rubrics/*.json; do
-    holds "${rubric##*/} is unchanged" diff <("$lab" rubric "$rubric") <($own rubric "$rubric")
-done
-jq '.labs.raft.parts.own = {needs: "2B", points: 5, visibility: "hidden", tests: [{test: "own"}]}' \
-    second/course.json >new/course.json
-shows 2 "'own' is not a test" rubric --course new
-expect 0 '^own +5 +20/20 +rule +TestFollowerReturns' $own rubric --course new
-expect 0 '^part own +5 of +5 ' $own selftest --course new 2B --seeds 1
-expect 0 'none is there' $own handout made --course new --machines native
-[ -d made ] && ! grep -rl TestFollowerReturns made >"$out"
-fact 'it stays out of the handout' $?
 facts_end

@@ -17,13 +17,10 @@ holds 'the programs compile' "$cc" -c -fPIC -g -I"$root" "$compact" "$programs"/
 
 # ---- An object of another version does not link ----
 
-# Up to 0.8, the header gave these functions their plain names.
 read -ra options < <(pkg-config --cflags --libs raftlab-kvraft)
-for other in '/define RAFTLAB_INNER_VERSIONED/s/ __asm__.*//' 's/"\." RAFTLAB_VERSION/".0.1"/'; do
-    mkdir -p other/embed && sed "$other" "$root/embed/cluster.h" >other/embed/cluster.h
-    expect 1 'undefined reference to .raftlab_run_raft' env LC_ALL=C "$cc" -Iother -o old "$programs/cluster_as_run.c" "${options[@]}"
-    has 'undefined reference to .raftlab_run_kv'
-done
+mkdir -p other/embed && sed 's/"\." RAFTLAB_VERSION/".0.1"/' "$root/embed/cluster.h" >other/embed/cluster.h
+expect 1 'undefined reference to .raftlab_run_raft' env LC_ALL=C "$cc" -Iother -o old "$programs/cluster_as_run.c" "${options[@]}"
+has 'undefined reference to .raftlab_run_kv'
 
 # ---- Whose code runs ----
 

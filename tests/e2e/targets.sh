@@ -5,7 +5,7 @@
 # covers: tests/e2e/affected.sh tests/e2e/class_killed.sh tests/e2e/designs.sh
 # needs: lib kit zoo plain asan clang tsan recorded-plain build/train/done
 # needs: build/switch/native-asm build/switch/native-ucontext deps-qemu-user deps-gdb-multiarch
-# needs: build/switch/aarch64-asm build/switch/aarch64-ucontext deps-format deps-release
+# needs: build/switch/aarch64-asm build/switch/aarch64-ucontext deps-format
 # needs: mutants/right/*.so mutants/field/*.so raftcore-queued.so build/plain/bench
 #
 # Runs the targets that no other stage does, at their smallest size (tests/targets.txt).

@@ -33,14 +33,10 @@ copy_headers() (
 copy_headers "$old" "$scratch/old"
 copy_headers . "$scratch/new"
 
-# The library also exports functions that only its inner headers declare.
-public=$(cd "$old" && cc -I. -E -P raftcore/raftcore.h | grep -oE '\brc_\w+' | sort -u | paste -sd '|')
-printf '[suppress_%s]\nname_not_regexp = ^(%s)$\n' function "$public" variable "$public" >"$scratch/inner"
-
 # Bits 1 and 2 of the status are errors. Bit 8 is set only for a lost symbol, so a changed
 # struct has only bit 4. Additions and harmless changes set none.
 status=0
-abidiff --fail-no-debug-info --no-default-suppression --no-added-syms --suppressions "$scratch/inner" \
+abidiff --leaf-changes-only --fail-no-debug-info --no-default-suppression --no-added-syms \
     --headers-dir1 "$scratch/old" --headers-dir2 "$scratch/new" "$old/$library" $library || status=$?
 if ((status & 3)); then
     echo 'abidiff could not compare the libraries.' >&2

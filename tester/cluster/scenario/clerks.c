@@ -15,6 +15,27 @@
 
 static const char key[] = "x";
 
+static const enum role service_roles[SERVICES] = {
+    [SERVICE_UNNAMED] = ROLE_KV,
+    [SERVICE_KVRAFT] = ROLE_KV,
+    [SERVICE_KVRAFT1] = ROLE_KVRAFT1,
+    [SERVICE_RSM] = ROLE_RSM,
+};
+
+enum role scenario_role_of(enum scenario_service service)
+{
+    return service_roles[service];
+}
+
+enum scenario_service scenario_service_of(enum role role)
+{
+    int service = SERVICES - 1;
+    while (service > SERVICE_UNNAMED && service_roles[service] != role) {
+        service--;
+    }
+    return (enum scenario_service)service;
+}
+
 struct clerk_call {
     struct clerk_call *before;
     enum scenario_kind kind;

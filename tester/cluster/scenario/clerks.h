@@ -7,10 +7,16 @@
 #ifndef TESTER_CLUSTER_SCENARIO_CLERKS_H
 #define TESTER_CLUSTER_SCENARIO_CLERKS_H
 
+#include "tester/cluster/harness/roles.h"
 #include "tester/cluster/harness/test_thread.h"
 #include "tester/cluster/scenario/scenario.h"
 
 struct clerk_call;
+
+/* The role of a service's servers, and the reverse; SERVICE_UNNAMED if
+ * scenarios have no service with this role. */
+enum role scenario_role_of(enum scenario_service service);
+enum scenario_service scenario_service_of(enum role role);
 
 /* Whether a clerk that has its answer makes the next call. Otherwise each call
  * has a new clerk. */

@@ -9,7 +9,6 @@
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/scenario_test.h"
 #include "tester/cluster/scenario/steer.h"
 #include "tester/util/server_names.h"
 

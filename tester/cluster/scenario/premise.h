@@ -8,24 +8,9 @@
 #define TESTER_DEBUG_SHRINK_PREMISE_H
 
 #include "tester/cluster/calls/calls.h"
+#include "tester/cluster/scenario/scenario.h"
 
 struct lab_test;
-
-enum demand {
-    /* A majority must agree on a command, or answer all clerks. */
-    DEMAND_PROGRESS,
-    DEMAND_LEADER, /* It must elect a leader. */
-    /* Every open call of a clerk or an rsm must return, and so must those of a
-     * new client. Holders release the locks that others wait for. A new
-     * controller of shardkv1 recovers, and every shard must answer. Not fair
-     * without such calls, in shardkv, before shardkv1_init(), or if clients
-     * wait for each other's locks. */
-    DEMAND_CALLS,
-    DEMAND_CONVERGENCE, /* of all servers: labapi/test_convergence.h */
-    /* All servers of a sharded service run. The shard must answer a get, unless
-     * the last change is unfinished or leaves a shard without an owner. */
-    DEMAND_SHARD,
-};
 
 enum {
     PREMISE_S = 30, /* until all faults have ended, at most */

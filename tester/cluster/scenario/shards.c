@@ -10,7 +10,6 @@
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/faults.h"
 #include "tester/cluster/harness/groups.h"
-#include "tester/cluster/scenario/scenario_test.h"
 #include "tester/cluster/scenario/steer.h"
 
 _Static_assert((int)SCENARIO_SHARDS == (int)SHARD_COUNT, "one lab");

@@ -17,9 +17,8 @@ void steady_begin(struct cluster *c, const struct scenario_step *step,
 /* Begin no further command or call. Those that are open are not awaited. */
 void steady_stop(void);
 
-/* Stop the load if there is one, end all faults, and restart what is down. Then
- * fail the run unless all servers apply a new command or, with a service, all
- * calls return. Waits for as long as premise.h allows. */
+/* Stop the load if there is one, call demand_recovery(), and check the history
+ * of the clerks. */
 void steady_demand(struct cluster *c);
 
 #endif

@@ -9,7 +9,9 @@
 #include "tester/cluster/harness/blame.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
+#include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/server_calls.h"
+#include "tester/cluster/scenario/scenario.h"
 #include "tester/util/text.h"
 
 /* Of this run: whom each leader has reached at the start of which term. */
@@ -44,6 +46,14 @@ void mend_server(struct cluster *c, int server)
     for (int to = 0; to < server_count(c); to++) {
         set_capacity(c, server, to, 0);
     }
+}
+
+void scenario_enter(struct cluster *c, size_t at)
+{
+    const struct lab_test *test = c->lab->test;
+    cluster_at(c, test->file, test->scenario->steps[at].line);
+    c->lab->verdict->scenario_step = (int)at + 1;
+    tell_thread("scenario_step", ARGS(NUMBER("number", at + 1)));
 }
 
 void end_not_applicable(struct cluster *c, const char *step, const char *format,

@@ -25,6 +25,9 @@ void take_control(struct cluster *c);
 /* Undo what has hit a server, but for cuts and crashes. */
 void mend_server(struct cluster *c, int server);
 
+/* From now on a failure names this step of the test's scenario, from 0. */
+void scenario_enter(struct cluster *c, size_t at);
+
 /* End the test as "not applicable": what it needs cannot be arranged with this
  * Raft, which is not accused. step: a word or two; the rest is a sentence. */
 _Noreturn void end_not_applicable(struct cluster *c, const char *step,

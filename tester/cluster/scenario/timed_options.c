@@ -8,7 +8,6 @@
 #include "base/assert.h"
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/scenario/aliases.h"
-#include "tester/cluster/scenario/premise.h"
 #include "tester/util/text.h"
 
 enum {

@@ -1,0 +1,14 @@
+/* recovery.h - the step "demand" of a steered or timed scenario.
+ * Layer: tester/cluster/scenario, internal. Call it on the first thread of a
+ * simulated test; a process has one run. */
+#ifndef TESTER_CLUSTER_SCENARIO_RECOVERY_H
+#define TESTER_CLUSTER_SCENARIO_RECOVERY_H
+
+#include "tester/cluster/harness/test_thread.h"
+
+/* End all faults, and restart what is down. Then fail the run unless all
+ * servers apply a new command or, with a service, all calls return. Waits for
+ * as long as premise.h allows. The caller checks the history of those calls. */
+void demand_recovery(struct cluster *c);
+
+#endif

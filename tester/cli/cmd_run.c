@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/cluster/scenario/premise.h"
-#include "tester/cluster/scenario/rotated.h"
+#include "tester/cluster/scenario/format/rotated.h"
+#include "tester/cluster/scenario/steered/premise.h"
 #include "tester/labs/registry.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/implementation.h"

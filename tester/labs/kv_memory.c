@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "tester/cluster/harness/saved_sizes.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 char *random_text(struct cluster *c, size_t size)
 {

@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* For a handout, USE_TestX is defined as "unused" for each test that stays
  * behind: the compiler then drops it with all that only it refers to. */

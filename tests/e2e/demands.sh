@@ -35,9 +35,9 @@ expect 1 'needs an end' with_row SLOWS 'NO_FAULT,'
 # ---- Each fault, and mixtures, before each demand ----
 
 holds 'the printer of the tables builds' "${compile[@]}" -I. -ffunction-sections -Wl,--gc-sections -o "$scratch/step_table" \
-    tests/e2e/step_table.c tester/cluster/scenario/table.c
+    tests/e2e/step_table.c tester/cluster/scenario/format/table.c
 "$scratch/step_table" >"$scratch/table"
-counted rows "$(wc -l <"$scratch/table")" "$(cat tester/cluster/scenario/{,like_}steps.def | grep -c '^STEP')"
+counted rows "$(wc -l <"$scratch/table")" "$(cat tester/cluster/scenario/format/{,like_}steps.def | grep -c '^STEP')"
 
 law() { tally python3 -B tests/support/fair_demands.py "$lab" "$scratch/table" "$scratch" "$@"; }
 if exhaustive; then

@@ -17,8 +17,8 @@ grep '^{' $cases | jq -c '{format: "raftlab-scenario/1", title: ([.steps[].do] |
 
 # covered <table> <jq condition>: the cases that meet the condition have each step of the table.
 covered() {
-    sed -n 's/^STEP([A-Z_]*, "\([a-z_]*\)".*/\1/p' "tester/cluster/scenario/$1" | sort >"$scratch/words"
-    counted "rows of $1" "$(wc -l <"$scratch/words")" "$(grep -c '^STEP' "tester/cluster/scenario/$1")"
+    sed -n 's/^STEP([A-Z_]*, "\([a-z_]*\)".*/\1/p' "tester/cluster/scenario/format/$1" | sort >"$scratch/words"
+    counted "rows of $1" "$(wc -l <"$scratch/words")" "$(grep -c '^STEP' "tester/cluster/scenario/format/$1")"
     jq -r "select($2) | .steps[].do" "$scratch/all" | sort -u >"$scratch/played"
     holds "each step of $1 has a case in $cases" diff "$scratch/words" "$scratch/played"
 }

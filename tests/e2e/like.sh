@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # level: thorough
-# covers: tester/cluster/scenario/like* tester/cluster/rounds/scripted.c tester/cluster/harness/message_faults.c
+# covers: tester/cluster/scenario/like tester/cluster/scenario/format/like_steps.def tester/cluster/rounds/scripted.c tester/cluster/harness/message_faults.c
 # covers: tester/run/rubric/course_scenarios.c
 # needs: plain-kit
 #

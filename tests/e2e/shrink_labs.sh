@@ -2,7 +2,7 @@
 # group: tools
 # level: thorough
 # covers: tester/debug/shrink tester/cluster/tape tester/cluster/harness/message_faults.c
-# covers: tester/cluster/scenario/like* tester/cluster/rounds/scripted.c tester/cluster/rounds/operations.c tester/cluster/harness/labapi_calls.c
+# covers: tester/cluster/scenario/like tester/cluster/scenario/format/like_steps.def tester/cluster/rounds/scripted.c tester/cluster/rounds/operations.c tester/cluster/harness/labapi_calls.c
 # needs: mutants/raft/01-*.so mutants/kv/01-*.so mutants/kv/12-*.so
 # needs: mutants/shardkv/01-*.so mutants/shardkv/05-*.so mutants/shardkv/12-*.so
 # needs: mutants/shardkv/08-*.so mutants/shardkv/33-*.so mutants/shardkv/34-*.so mutants/services/27-*.so
@@ -16,7 +16,7 @@ export XDG_CACHE_HOME=$scratch/cache
 trace=$scratch/trace.json
 
 # The steps must name the messages that matter, which the random faults of
-# tester/cluster/scenario/like_steps.def do not.
+# tester/cluster/scenario/format/like_steps.def do not.
 no_random_faults='any(.steps[].do; IN("network", "reordering", "stalls", "late", "disturb")) | not'
 
 # plant <lab> <mutant>: sets $wrong and $right, the options for the mutant and the reference.

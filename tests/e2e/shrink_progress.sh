@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # level: thorough
-# covers: tester/debug/shrink/actions.c tester/cluster/scenario/premise.c
+# covers: tester/debug/shrink/actions.c tester/cluster/scenario/steered/premise.c
 # covers: tester/cluster/calls tester/cluster/harness/clients
 # needs: mutants/services/10-*.so mutants/services/45-*.so mutants/kv/10-*.so
 #

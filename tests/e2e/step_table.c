@@ -2,7 +2,7 @@
  * line of JSON, for tests/support/fair_demands.py. */
 #include <stdio.h>
 
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/table.h"
 
 static const char *const type_names[KEY_OBJECT + 1] = {
     [KEY_SERVER] = "server",    [KEY_LEADER] = "server", [KEY_HOST] = "server",

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tests/data/verdicts tester/run/process/explain.c tester/labs/background.c
-# covers: tester/cluster/scenario/catch_up.c tester/cluster/harness/clients/clients.c
+# covers: tester/cluster/scenario/steered/catch_up.c tester/cluster/harness/clients/clients.c
 # needs: mutants/kv/11-*.so
 # thorough-needs: mutants/services/72-*.so
 #

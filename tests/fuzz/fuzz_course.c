@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cluster/scenario/like.h"
+#include "tester/cluster/scenario/like/like.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/scenarios.h"
 #include "tester/labs/years.h"

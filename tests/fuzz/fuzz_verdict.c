@@ -15,7 +15,7 @@
 #include "sim/plugin.h"
 #include "sim/snapshot.h"
 #include "tester/cluster/harness/impl.h"
-#include "tester/cluster/scenario/rotated.h"
+#include "tester/cluster/scenario/format/rotated.h"
 #include "tester/run/cage/cage.h"
 #include "tester/run/cage/survey.h"
 #include "tester/run/intake/names.h"

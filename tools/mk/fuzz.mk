@@ -21,7 +21,8 @@ build/fuzz/o/%.o: %.c | deps-clang build/gen/raftcore/raftpb.pb-c.h \
 
 # Many parsers use these folders. The linker takes what each needs, so that no list
 # below has to change when one of their files is added or split.
-build/fuzz/shared.a: $(call fuzzed,tester/util/*.c tester/cluster/scenario/*.c)
+build/fuzz/shared.a: $(call fuzzed,tester/util/*.c tester/cluster/scenario/*.c \
+                                   tester/cluster/scenario/*/*.c)
 	@rm -f $@
 	$(Q)$(AR) rcs $@ $^
 

@@ -9,8 +9,8 @@
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/live.h"
-#include "tester/cluster/scenario/span.h"
+#include "tester/cluster/scenario/steered/live.h"
+#include "tester/cluster/scenario/steered/span.h"
 
 /* No operation begins beyond this budget, and waits and bursts shrink as it
  * runs out. Bytes are those of messages and saves together. The first

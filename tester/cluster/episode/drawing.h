@@ -6,7 +6,7 @@
 #include "tester/cluster/episode/episode.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 enum { OFFERS_MAX = 2 * EPISODE_STEPS_MAX };
 

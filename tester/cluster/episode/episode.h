@@ -10,7 +10,7 @@
 #define TESTER_CLUSTER_EPISODE_EPISODE_H
 
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* The parts of the labs that a run needs, as bits. */
 enum use {

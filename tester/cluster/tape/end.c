@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cluster/scenario/rotated.h"
+#include "tester/cluster/scenario/format/rotated.h"
 #include "tester/cluster/tape/settings_table.h"
 #include "tester/util/hash.h"
 

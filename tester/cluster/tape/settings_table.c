@@ -8,7 +8,7 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/traits.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/util/text.h"
 
 enum setting_type { A_SWITCH, A_POLICY, A_DURATION, A_TRAIT_SET, A_BRANCH };
@@ -41,8 +41,9 @@ static const struct setting table[] = {
 };
 enum { ROWS = sizeof(table) / sizeof(table[0]) };
 
-_Static_assert((int)POLICY_WORDS == (int)SIM_POLICIES,
-               "each policy has a word in tester/cluster/scenario/table.c");
+_Static_assert(
+    (int)POLICY_WORDS == (int)SIM_POLICIES,
+    "each policy has a word in tester/cluster/scenario/format/table.c");
 
 const char *policy_text(enum sim_policy policy)
 {

@@ -2,7 +2,7 @@
  * Layer: tester/debug/diagnose. See witness.h. */
 #include <string.h>
 
-#include "tester/cluster/scenario/play.h"
+#include "tester/cluster/scenario/steered/play.h"
 #include "tester/debug/diagnose/witness.h"
 #include "tester/util/append.h"
 

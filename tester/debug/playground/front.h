@@ -3,7 +3,7 @@
 #ifndef TESTER_DEBUG_PLAYGROUND_FRONT_H
 #define TESTER_DEBUG_PLAYGROUND_FRONT_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Return the page, for the caller to free. impl is the solution as the user has
  * named it, and first the scenario to open; both may be NULL. */

@@ -4,7 +4,7 @@
 #ifndef TESTER_DEBUG_PLAYGROUND_SERVER_H
 #define TESTER_DEBUG_PLAYGROUND_SERVER_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/run/setup/options.h"
 
 /* The variable that names a port which the container's engine forwards from

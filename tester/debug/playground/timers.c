@@ -7,7 +7,7 @@
 
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/test_thread.h"
-#include "tester/cluster/scenario/live.h"
+#include "tester/cluster/scenario/steered/live.h"
 
 static const struct lab_test *played;
 

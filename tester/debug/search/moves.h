@@ -3,7 +3,7 @@
 #ifndef TESTER_DEBUG_SEARCH_MOVES_H
 #define TESTER_DEBUG_SEARCH_MOVES_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 enum {
     SEARCH_SERVERS_MAX = 5,

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/cluster/scenario/kinds.h"
+#include "tester/cluster/scenario/format/kinds.h"
 #include "tester/debug/search/confirm.h"
 #include "tester/debug/search/search.h"
 #include "tester/debug/search/trial.h"

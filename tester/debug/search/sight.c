@@ -5,8 +5,8 @@
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/clerks.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/clerks.h"
+#include "tester/cluster/scenario/steered/steer.h"
 #include "tester/debug/search/board.h"
 #include "tester/debug/search/shape.h"
 

@@ -4,8 +4,8 @@
 
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/play.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/play.h"
+#include "tester/cluster/scenario/steered/steer.h"
 #include "tester/debug/search/search.h"
 
 static struct search_bounds tried; /* of this process */

@@ -8,7 +8,7 @@
 #define TESTER_DEBUG_SHRINK_ACTIONS_H
 
 #include "tester/cluster/calls/calls.h"
-#include "tester/cluster/scenario/premise.h"
+#include "tester/cluster/scenario/steered/premise.h"
 #include "tester/cluster/tape/read.h"
 #include "tester/debug/shrink/prober.h"
 

@@ -3,7 +3,7 @@
 #ifndef TESTER_DEBUG_SHRINK_CONDENSE_H
 #define TESTER_DEBUG_SHRINK_CONDENSE_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Replace the first starts of servers and the first configuration by
  * first_groups, and each packed configuration by what it changes. The result is

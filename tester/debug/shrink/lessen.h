@@ -3,7 +3,7 @@
 #ifndef TESTER_DEBUG_SHRINK_LESSEN_H
 #define TESTER_DEBUG_SHRINK_LESSEN_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 enum { LESSEN_WAYS = 4 };
 

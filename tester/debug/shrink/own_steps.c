@@ -5,7 +5,7 @@
  * the bug at one seed. Each candidate is therefore tried at several. */
 #include "tester/debug/shrink/own_steps.h"
 
-#include "tester/cluster/scenario/drawn.h"
+#include "tester/cluster/scenario/timed/drawn.h"
 #include "tester/debug/shrink/shrink.h"
 
 enum { SPAN_MS_LEAST = 100, PAUSE_MS_MOST = 1000, LEAD_OUT_MS = 100 };

@@ -6,11 +6,11 @@
 #include <string.h>
 
 #include "tester/cluster/harness/lab.h"
-#include "tester/cluster/scenario/like.h"
-#include "tester/cluster/scenario/play.h"
+#include "tester/cluster/scenario/format/table.h"
+#include "tester/cluster/scenario/like/like.h"
 #include "tester/cluster/scenario/scenario_test.h"
-#include "tester/cluster/scenario/steer.h"
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/steered/play.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 void plan_add(struct shrink_plan *plan, struct scenario_step step)
 {

@@ -3,7 +3,7 @@
 #ifndef TESTER_DEBUG_SHRINK_PLAN_H
 #define TESTER_DEBUG_SHRINK_PLAN_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/debug/shrink/prober.h"
 #include "tester/debug/shrink/uses.h"
 

@@ -2,7 +2,7 @@
  * Layer: tester/debug/shrink. See shard_search.h. */
 #include "tester/debug/shrink/shard_search.h"
 
-#include "tester/cluster/scenario/like_shards.h"
+#include "tester/cluster/scenario/like/like_shards.h"
 #include "tester/labs/registry.h"
 #include "tester/run/report/rules.h"
 

@@ -1,12 +1,12 @@
 /* transcribe.h - the tape of a shrunk run as a scenario that is "like" its
- * test. Layer: tester/debug/shrink. See cluster/scenario/like.h.
+ * test. Layer: tester/debug/shrink. See cluster/scenario/like/like.h.
  *
  * Times are rounded and messages are named by their method, so the result is
  * another run, which may pass. */
 #ifndef TESTER_DEBUG_SHRINK_TRANSCRIBE_H
 #define TESTER_DEBUG_SHRINK_TRANSCRIBE_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/debug/shrink/actions.h"
 
 /* What becomes of messages that were lost, late or repeated by chance. A fault

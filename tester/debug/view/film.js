@@ -3,7 +3,7 @@
 /* global readRun, runUpTo, search, stateAt, isNews, formOf, fieldsOf, gist */
 /* exported makeFilm, stepAt, cursorAt, legsAt, legsSentIn, placeOfLeg, scenesOf, isDirected */
 
-const FLIGHT_US = 24000, LANDING_US = 14000; // typical in a step "run": scenario/live.c
+const FLIGHT_US = 24000, LANDING_US = 14000; // typical in a step "run": scenario/steered/live.c
 const BEAT_US = 400;        // a message takes about this long in any other step
 const HELD_US = 4000;       // and one that takes longer there has been held
 const PARKED = .4;          // of its way; in the middle, it would cover one that comes the other way

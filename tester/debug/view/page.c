@@ -8,7 +8,7 @@
 
 #include "base/assert.h"
 #include "lincheck/explain.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/debug/variables/views.h"
 #include "tester/debug/view/facts.h"
 #include "tester/debug/view/quote.h"

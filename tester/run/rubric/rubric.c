@@ -9,8 +9,8 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/own.h"
-#include "tester/cluster/scenario/kinds.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/kinds.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/labs/registry.h"
 #include "tester/labs/scenarios.h"
 #include "tester/labs/years.h"

@@ -2,7 +2,7 @@
  * Layer: tester/run/setup. See file_kinds.h. */
 #include "tester/run/setup/file_kinds.h"
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/cluster/tape/head.h"
 #include "tester/util/text.h"
 

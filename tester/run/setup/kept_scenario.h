@@ -8,7 +8,7 @@
 #ifndef TESTER_RUN_SETUP_KEPT_SCENARIO_H
 #define TESTER_RUN_SETUP_KEPT_SCENARIO_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 enum { KEPT_NAME_BYTES = sizeof("faults-1a2b3c4d.json") };
 

@@ -9,7 +9,7 @@
 #include "base/version.h"
 #include "sim/sim.h"
 #include "tester/cluster/harness/settings.h"
-#include "tester/cluster/scenario/from_options.h"
+#include "tester/cluster/scenario/timed/from_options.h"
 #include "tester/run/process/setup_error.h"
 #include "tester/util/complain.h"
 

@@ -5,7 +5,7 @@
 #ifndef TESTER_SUITE_HUNT_BASELINE_H
 #define TESTER_SUITE_HUNT_BASELINE_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/debug/shrink/key.h"
 
 /* In place of the name of a test: */

@@ -1,11 +1,11 @@
 /* aliases.c - words such as "follower" that stand for a server in a timed step.
- * Layer: tester/cluster/scenario. See aliases.h. */
-#include "tester/cluster/scenario/aliases.h"
+ * Layer: tester/cluster/scenario/format. See aliases.h. */
+#include "tester/cluster/scenario/format/aliases.h"
 
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/table.h"
 
 static const struct {
     const char *word, *phrase;

@@ -1,13 +1,13 @@
 /* aliases.h - words such as "follower" that stand for a server in a timed step.
- * Layer: tester/cluster/scenario. Thread-safe; nothing blocks. Texts are
+ * Layer: tester/cluster/scenario/format. Thread-safe; nothing blocks. Texts are
  * static.
  *
  * An alias is kept as a number above those of the servers, so a set may have
  * both. victims.h finds the servers that they stand for. */
-#ifndef TESTER_CLUSTER_SCENARIO_ALIASES_H
-#define TESTER_CLUSTER_SCENARIO_ALIASES_H
+#ifndef TESTER_CLUSTER_SCENARIO_FORMAT_ALIASES_H
+#define TESTER_CLUSTER_SCENARIO_FORMAT_ALIASES_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 enum alias {
     ALIAS_FOLLOWER = 16, /* and one more for each further follower */

@@ -1,10 +1,10 @@
 /* kinds.c - the kinds of steps that a search tries, as words.
- * Layer: tester/cluster/scenario. See kinds.h. */
-#include "tester/cluster/scenario/kinds.h"
+ * Layer: tester/cluster/scenario/format. See kinds.h. */
+#include "tester/cluster/scenario/format/kinds.h"
 
 #include <string.h>
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 static bool find_kind(const char *word, size_t size, unsigned *kind)
 {

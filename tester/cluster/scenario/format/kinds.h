@@ -1,7 +1,8 @@
 /* kinds.h - the kinds of steps that a search tries, as words.
- * Layer: tester/cluster/scenario. For the command line and for rubrics. */
-#ifndef TESTER_CLUSTER_SCENARIO_KINDS_H
-#define TESTER_CLUSTER_SCENARIO_KINDS_H
+ * Layer: tester/cluster/scenario/format. For the command line and for rubrics.
+ */
+#ifndef TESTER_CLUSTER_SCENARIO_FORMAT_KINDS_H
+#define TESTER_CLUSTER_SCENARIO_FORMAT_KINDS_H
 
 #include <stdbool.h>
 

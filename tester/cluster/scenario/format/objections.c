@@ -1,11 +1,11 @@
 /* objections.c - what the keys of a step must mean together.
- * Layer: tester/cluster/scenario. See objections.h. */
-#include "tester/cluster/scenario/objections.h"
+ * Layer: tester/cluster/scenario/format. See objections.h. */
+#include "tester/cluster/scenario/format/objections.h"
 
 #include <string.h>
 
 #include "tester/cluster/harness/message_faults.h"
-#include "tester/cluster/scenario/aliases.h"
+#include "tester/cluster/scenario/format/aliases.h"
 
 /* ---- Groups and members --------------------------------------------------*/
 

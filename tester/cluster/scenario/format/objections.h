@@ -1,9 +1,9 @@
 /* objections.h - what the keys of a step must mean together.
- * Layer: tester/cluster/scenario, internal. */
-#ifndef TESTER_CLUSTER_SCENARIO_OBJECTIONS_H
-#define TESTER_CLUSTER_SCENARIO_OBJECTIONS_H
+ * Layer: tester/cluster/scenario/format, internal. */
+#ifndef TESTER_CLUSTER_SCENARIO_FORMAT_OBJECTIONS_H
+#define TESTER_CLUSTER_SCENARIO_FORMAT_OBJECTIONS_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Say what is wrong with a step of the scenario, given the steps before it, and
  * what to do; NULL: nothing. Static text. */

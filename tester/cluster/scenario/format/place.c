@@ -1,6 +1,6 @@
 /* place.c - where in a JSON document a value stands. Jansson forgets it.
- * Layer: tester/cluster/scenario. See reader.h. */
-#include "tester/cluster/scenario/reader.h"
+ * Layer: tester/cluster/scenario/format. See reader.h. */
+#include "tester/cluster/scenario/format/reader.h"
 
 #include <stdbool.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* read.c - reads a scenario from JSON. Whatever is wrong leads to one line that
  * names file, line and place, and says what to do.
- * Layer: tester/cluster/scenario. See scenario.h. */
+ * Layer: tester/cluster/scenario/format. See scenario.h. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,9 +8,9 @@
 #include "base/assert.h"
 #include "base/json_text.h"
 #include "base/text_file.h"
-#include "tester/cluster/scenario/aliases.h"
-#include "tester/cluster/scenario/objections.h"
-#include "tester/cluster/scenario/reader.h"
+#include "tester/cluster/scenario/format/aliases.h"
+#include "tester/cluster/scenario/format/objections.h"
+#include "tester/cluster/scenario/format/reader.h"
 #include "tester/util/complain.h"
 
 enum { LINE_MOST = 300 }; /* bytes of a step that a message repeats */

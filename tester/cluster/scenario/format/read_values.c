@@ -1,6 +1,6 @@
 /* read_values.c - reads the value of one key of a scenario.
- * Layer: tester/cluster/scenario. See reader.h. */
-#include "tester/cluster/scenario/reader.h"
+ * Layer: tester/cluster/scenario/format. See reader.h. */
+#include "tester/cluster/scenario/format/reader.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cluster/scenario/aliases.h"
+#include "tester/cluster/scenario/format/aliases.h"
 #include "tester/util/text.h"
 
 bool reader_refuse(const struct reader *reader, const struct place *place,

@@ -1,13 +1,13 @@
 /* reader.h - what read.c and read_values.c share.
- * Layer: tester/cluster/scenario, internal. A function that returns false has
- * written the error. */
-#ifndef TESTER_CLUSTER_SCENARIO_READER_H
-#define TESTER_CLUSTER_SCENARIO_READER_H
+ * Layer: tester/cluster/scenario/format, internal. A function that returns
+ * false has written the error. */
+#ifndef TESTER_CLUSTER_SCENARIO_FORMAT_READER_H
+#define TESTER_CLUSTER_SCENARIO_FORMAT_READER_H
 
 #include <jansson.h>
 #include <stddef.h>
 
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/table.h"
 
 /* The value of a key, or an element of an array; NULL: the document. Places lie
  * on the stack of the reader, each in the one around it. */

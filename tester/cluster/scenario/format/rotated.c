@@ -1,13 +1,13 @@
 /* rotated.c - a built-in scenario as one seed plays it.
- * Layer: tester/cluster/scenario. See rotated.h. */
-#include "tester/cluster/scenario/rotated.h"
+ * Layer: tester/cluster/scenario/format. See rotated.h. */
+#include "tester/cluster/scenario/format/rotated.h"
 
 #include <ctype.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "tester/cluster/harness/rotation.h"
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/table.h"
 #include "tester/util/text.h"
 
 /* The copies that were made so far. Built-in scenarios are never freed. */

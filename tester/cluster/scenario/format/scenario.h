@@ -1,5 +1,5 @@
 /* scenario.h - a schedule as data: who is elected by whom, what crashes when.
- * Layer: tester/cluster/scenario; includes base.
+ * Layer: tester/cluster/scenario/format; includes base.
  *
  *     struct scenario scenario;
  *     char error[SCENARIO_ERROR_BYTES];
@@ -10,9 +10,9 @@
  * docs/scenario-reference.md describes the file; steps.def in this folder has
  * the kinds of steps, with the fields that each uses, and like_steps.def those
  * of a scenario that is "like" a test.
- * tester/cluster/scenario/play.h plays them. */
-#ifndef TESTER_CLUSTER_SCENARIO_SCENARIO_H
-#define TESTER_CLUSTER_SCENARIO_SCENARIO_H
+ * tester/cluster/scenario/steered/play.h plays them. */
+#ifndef TESTER_CLUSTER_SCENARIO_FORMAT_SCENARIO_H
+#define TESTER_CLUSTER_SCENARIO_FORMAT_SCENARIO_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -50,12 +50,12 @@ enum {
 
 enum scenario_kind {
 #define STEP(kind, ...) DO_##kind,
-#include "tester/cluster/scenario/steps.def"
+#include "tester/cluster/scenario/format/steps.def"
 #undef STEP
     SCENARIO_KINDS,
     BEFORE_LIKE_KINDS = SCENARIO_KINDS - 1,
 #define STEP(kind, ...) LIKE_##kind,
-#include "tester/cluster/scenario/like_steps.def"
+#include "tester/cluster/scenario/format/like_steps.def"
 #undef STEP
     ALL_SCENARIO_KINDS
 };

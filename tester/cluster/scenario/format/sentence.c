@@ -1,5 +1,5 @@
 /* sentence.c - says in a sentence what a step does.
- * Layer: tester/cluster/scenario. */
+ * Layer: tester/cluster/scenario/format. */
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,8 +7,8 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/message_faults.h"
-#include "tester/cluster/scenario/aliases.h"
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/aliases.h"
+#include "tester/cluster/scenario/format/table.h"
 #include "tester/util/quoted.h"
 #include "tester/util/server_names.h"
 #include "tester/util/text.h"

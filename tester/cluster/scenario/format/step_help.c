@@ -1,9 +1,9 @@
 /* step_help.c - lists all kinds of steps, for "raftlab help steps".
- * Layer: tester/cluster/scenario. See scenario.h. */
+ * Layer: tester/cluster/scenario/format. See scenario.h. */
 #include <string.h>
 
 #include "tester/cluster/harness/message_faults.h"
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/table.h"
 
 /* The keys of a step; those that may be left out in [ ]. */
 static void print_keys(const struct key *keys, FILE *to)

@@ -1,6 +1,6 @@
 /* table.c - the keys of scenario files.
- * Layer: tester/cluster/scenario. See table.h. */
-#include "tester/cluster/scenario/table.h"
+ * Layer: tester/cluster/scenario/format. See table.h. */
+#include "tester/cluster/scenario/format/table.h"
 
 #include <string.h>
 
@@ -35,18 +35,18 @@
 #define STEP(id, word, traits, ...)                                            \
     _Static_assert(!((traits)&SEARCHED) || DO_##id < 32,                       \
                    "a search keeps its kinds as bits");
-#include "tester/cluster/scenario/steps.def"
+#include "tester/cluster/scenario/format/steps.def"
 #undef STEP
 
 const struct step_row step_table[ALL_SCENARIO_KINDS] = {
 #define STEP(id, word, traits, player, timing, sentence, ...)                  \
     ROW(word, (traits) | TRAITS_OF_##timing, sentence,                         \
         __VA_ARGS__ KEY_OF_##timing MAY(FLAG, may_refuse))
-#include "tester/cluster/scenario/steps.def"
+#include "tester/cluster/scenario/format/steps.def"
 #undef STEP
 #define STEP(id, word, traits, call, slot, sentence, ...)                      \
     ROW(word, traits, sentence, __VA_ARGS__ MAY(MS, after_ms))
-#include "tester/cluster/scenario/like_steps.def"
+#include "tester/cluster/scenario/format/like_steps.def"
 };
 
 #define KEY(name, type, field)                                                 \

@@ -1,9 +1,10 @@
 /* table.h - the keys of scenario files, with the members of the structs in
- * which their values are kept. Layer: tester/cluster/scenario, internal. */
-#ifndef TESTER_CLUSTER_SCENARIO_TABLE_H
-#define TESTER_CLUSTER_SCENARIO_TABLE_H
+ * which their values are kept. Layer: tester/cluster/scenario/format, internal.
+ */
+#ifndef TESTER_CLUSTER_SCENARIO_FORMAT_TABLE_H
+#define TESTER_CLUSTER_SCENARIO_FORMAT_TABLE_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 enum key_type {
     KEY_FORMAT,    /* always the same */

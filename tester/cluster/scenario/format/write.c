@@ -1,13 +1,13 @@
 /* write.c - writes a scenario as JSON: a line for each step.
- * Layer: tester/cluster/scenario. See scenario.h. */
+ * Layer: tester/cluster/scenario/format. See scenario.h. */
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cluster/scenario/aliases.h"
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/aliases.h"
+#include "tester/cluster/scenario/format/table.h"
 #include "tester/util/checked_json.h"
 
 static json_t *object_json(const struct key *keys, const void *base);

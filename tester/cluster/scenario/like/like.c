@@ -1,8 +1,8 @@
 /* like.c - plays the steps of like_steps.def.
- * Layer: tester/cluster/scenario. See like.h.
+ * Layer: tester/cluster/scenario/like. See like.h.
  *
  * It acts and waits only by steps that tapes record, so that they repeat it. */
-#include "tester/cluster/scenario/like.h"
+#include "tester/cluster/scenario/like/like.h"
 
 #include <string.h>
 
@@ -20,11 +20,11 @@
 #include "tester/cluster/harness/own.h"
 #include "tester/cluster/harness/rsm_counter.h"
 #include "tester/cluster/rounds/rounds.h"
-#include "tester/cluster/scenario/like_effects.h"
-#include "tester/cluster/scenario/like_outage.h"
-#include "tester/cluster/scenario/like_shards.h"
-#include "tester/cluster/scenario/premise.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/like/like_effects.h"
+#include "tester/cluster/scenario/like/like_outage.h"
+#include "tester/cluster/scenario/like/like_shards.h"
+#include "tester/cluster/scenario/steered/premise.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 enum {
     AWAIT_S = 10, /* for an answer that a correct server may withhold */

@@ -1,13 +1,13 @@
 /* like.h - scenarios that are "like" a test, for any protocol.
- * Layer: tester/cluster/scenario. The guide: docs/scenario-reference.md.
+ * Layer: tester/cluster/scenario/like. The guide: docs/scenario-reference.md.
  *
  * The test supplies the servers, its .setup and the rules that hold whatever a
  * test does. Clocks run, and messages flow unless a step says otherwise. */
-#ifndef TESTER_CLUSTER_SCENARIO_LIKE_H
-#define TESTER_CLUSTER_SCENARIO_LIKE_H
+#ifndef TESTER_CLUSTER_SCENARIO_LIKE_LIKE_H
+#define TESTER_CLUSTER_SCENARIO_LIKE_LIKE_H
 
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Give the scenario the test that it names, or NULL if there is none. False: it
  * does not suit that test, and error has one line that begins with `name`. */

@@ -1,6 +1,6 @@
 /* like_bind.c - checks that the steps of a scenario suit the test that it
- * names. Layer: tester/cluster/scenario. See like.h. */
-#include "tester/cluster/scenario/like.h"
+ * names. Layer: tester/cluster/scenario/like. See like.h. */
+#include "tester/cluster/scenario/like/like.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -10,10 +10,10 @@
 #include "base/record_fields.h"
 #include "base/text.h"
 #include "tester/cluster/harness/own.h"
-#include "tester/cluster/scenario/clerks.h"
-#include "tester/cluster/scenario/like_shards.h"
-#include "tester/cluster/scenario/premise.h"
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/table.h"
+#include "tester/cluster/scenario/like/like_shards.h"
+#include "tester/cluster/scenario/steered/clerks.h"
+#include "tester/cluster/scenario/steered/premise.h"
 #include "tester/util/checked_json.h"
 
 static const struct {
@@ -21,7 +21,7 @@ static const struct {
     size_t slot;
 } rows[] = {
 #define STEP(kind, word, traits, call, slot, ...) {call, slot},
-#include "tester/cluster/scenario/like_steps.def"
+#include "tester/cluster/scenario/format/like_steps.def"
 };
 
 const char *like_call(enum scenario_kind kind)

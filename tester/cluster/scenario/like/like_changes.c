@@ -1,6 +1,6 @@
 /* like_changes.c - one change of configuration, in either sharded lab.
- * Layer: tester/cluster/scenario. See like_shards.h. */
-#include "tester/cluster/scenario/like_shards.h"
+ * Layer: tester/cluster/scenario/like. See like_shards.h. */
+#include "tester/cluster/scenario/like/like_shards.h"
 
 #include "tester/cluster/harness/clients/ctrler_calls.h"
 #include "tester/cluster/harness/clients/layout.h"

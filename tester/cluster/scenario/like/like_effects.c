@@ -1,6 +1,6 @@
 /* like_effects.c - judges a run of a scenario in which steps had no effect.
- * Layer: tester/cluster/scenario. See like_effects.h. */
-#include "tester/cluster/scenario/like_effects.h"
+ * Layer: tester/cluster/scenario/like. See like_effects.h. */
+#include "tester/cluster/scenario/like/like_effects.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -9,8 +9,8 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/own.h"
-#include "tester/cluster/scenario/like.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/like/like.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 /* Why each step had no effect; NULL until there is one. One run per process. */
 static const char **reasons;

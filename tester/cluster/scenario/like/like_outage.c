@@ -1,6 +1,6 @@
 /* like_outage.c - faults that find their servers by their roles.
- * Layer: tester/cluster/scenario. See like_outage.h. */
-#include "tester/cluster/scenario/like_outage.h"
+ * Layer: tester/cluster/scenario/like. See like_outage.h. */
+#include "tester/cluster/scenario/like/like_outage.h"
 
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/flows.h"

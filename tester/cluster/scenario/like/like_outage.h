@@ -1,14 +1,15 @@
 /* like_outage.h - the step "outage": a fault that finds its servers by their
  * roles in their groups, and ends by itself.
- * Layer: tester/cluster/scenario, internal. Call it on fibers of the tester.
+ * Layer: tester/cluster/scenario/like, internal. Call it on fibers of the
+ * tester.
  *
  * Each seed elects other leaders, so a fault of a numbered server would strike
  * the right one only at some seeds. */
-#ifndef TESTER_CLUSTER_SCENARIO_LIKE_OUTAGE_H
-#define TESTER_CLUSTER_SCENARIO_LIKE_OUTAGE_H
+#ifndef TESTER_CLUSTER_SCENARIO_LIKE_LIKE_OUTAGE_H
+#define TESTER_CLUSTER_SCENARIO_LIKE_LIKE_OUTAGE_H
 
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Begin it, and return at once. */
 void like_outage(struct cluster *c, const struct scenario_step *step);

@@ -1,6 +1,6 @@
 /* like_shards.c - the clerks of a scenario in which shards move, and its
- * demands. Layer: tester/cluster/scenario. See like_shards.h. */
-#include "tester/cluster/scenario/like_shards.h"
+ * demands. Layer: tester/cluster/scenario/like. See like_shards.h. */
+#include "tester/cluster/scenario/like/like_shards.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -13,9 +13,9 @@
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/partition.h"
 #include "tester/cluster/harness/servers.h"
-#include "tester/cluster/scenario/like.h"
-#include "tester/cluster/scenario/like_outage.h"
-#include "tester/cluster/scenario/premise.h"
+#include "tester/cluster/scenario/like/like.h"
+#include "tester/cluster/scenario/like/like_outage.h"
+#include "tester/cluster/scenario/steered/premise.h"
 #include "tester/util/append.h"
 
 enum {

@@ -1,17 +1,17 @@
 /* like_shards.h - the steps of a scenario that has "first_groups".
- * Layer: tester/cluster/scenario. The guide: docs/scenario-reference.md,
+ * Layer: tester/cluster/scenario/like. The guide: docs/scenario-reference.md,
  * "Moving shards".
  *
  * They mean the same in both sharded labs. Each change follows whatever
  * configuration is current, so any subset of the steps is a fair scenario.
  * Groups are named by their index in the test. */
-#ifndef TESTER_CLUSTER_SCENARIO_LIKE_SHARDS_H
-#define TESTER_CLUSTER_SCENARIO_LIKE_SHARDS_H
+#ifndef TESTER_CLUSTER_SCENARIO_LIKE_LIKE_SHARDS_H
+#define TESTER_CLUSTER_SCENARIO_LIKE_LIKE_SHARDS_H
 
 #include "base/text.h"
 #include "tester/cluster/calls/calls.h"
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* ---- like_shards_bind.c --------------------------------------------------*/
 

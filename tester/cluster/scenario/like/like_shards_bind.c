@@ -1,11 +1,11 @@
 /* like_shards_bind.c - checks that steps about shards suit a scenario's test.
- * Layer: tester/cluster/scenario. See like_shards.h. */
-#include "tester/cluster/scenario/like_shards.h"
+ * Layer: tester/cluster/scenario/like. See like_shards.h. */
+#include "tester/cluster/scenario/like/like_shards.h"
 
 #include <stdlib.h>
 
 #include "tester/cluster/harness/roles.h"
-#include "tester/cluster/scenario/like.h"
+#include "tester/cluster/scenario/like/like.h"
 
 bool like_is_sharded(const struct lab_test *test)
 {

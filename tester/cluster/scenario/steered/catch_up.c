@@ -1,6 +1,6 @@
 /* catch_up.c - demands progress of a bare quorum, while other faults stay.
- * Layer: tester/cluster/scenario. See catch_up.h. */
-#include "tester/cluster/scenario/catch_up.h"
+ * Layer: tester/cluster/scenario/steered. See catch_up.h. */
+#include "tester/cluster/scenario/steered/catch_up.h"
 
 #include <inttypes.h>
 
@@ -11,10 +11,10 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/clerks.h"
-#include "tester/cluster/scenario/play.h"
-#include "tester/cluster/scenario/slow.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/clerks.h"
+#include "tester/cluster/scenario/steered/play.h"
+#include "tester/cluster/scenario/steered/slow.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 /* The reasons are in docs/oracles.md. */
 enum {

@@ -1,11 +1,12 @@
 /* catch_up.h - demands progress of a bare quorum, while other faults stay.
- * Layer: tester/cluster/scenario. docs/oracles.md, "A bare quorum catches up",
- * has the argument. Call it on a fiber of the tester, after play_begin(). */
-#ifndef TESTER_CLUSTER_SCENARIO_CATCH_UP_H
-#define TESTER_CLUSTER_SCENARIO_CATCH_UP_H
+ * Layer: tester/cluster/scenario/steered. docs/oracles.md, "A bare quorum
+ * catches up", has the argument. Call it on a fiber of the tester, after
+ * play_begin(). */
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_CATCH_UP_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_CATCH_UP_H
 
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Play a "catch_up": repair its servers, cut them off from the others, and wait
  * for the progress that every correct Raft then makes. Fails the test if that

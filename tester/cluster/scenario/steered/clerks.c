@@ -1,6 +1,6 @@
 /* clerks.c - calls of clerks that outlast a step of a scenario.
- * Layer: tester/cluster/scenario. See clerks.h. */
-#include "tester/cluster/scenario/clerks.h"
+ * Layer: tester/cluster/scenario/steered. See clerks.h. */
+#include "tester/cluster/scenario/steered/clerks.h"
 
 #include <stdio.h>
 #include <string.h>

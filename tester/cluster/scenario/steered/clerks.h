@@ -1,15 +1,15 @@
 /* clerks.h - calls of clerks that outlast a step of a scenario.
- * Layer: tester/cluster/scenario; includes tester/cluster/harness. Call it on a
- * fiber of the tester, in tests with a key/value service or an rsm.
+ * Layer: tester/cluster/scenario/steered; includes tester/cluster/harness. Call
+ * it on a fiber of the tester, in tests with a key/value service or an rsm.
  *
  * The calls of append, put and get are about one key. A clerk goes on trying
  * until it has an answer. An increment has no clerk, and asks only once. */
-#ifndef TESTER_CLUSTER_SCENARIO_CLERKS_H
-#define TESTER_CLUSTER_SCENARIO_CLERKS_H
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_CLERKS_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_CLERKS_H
 
 #include "tester/cluster/harness/roles.h"
 #include "tester/cluster/harness/test_thread.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 struct clerk_call;
 

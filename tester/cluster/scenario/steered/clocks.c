@@ -1,17 +1,17 @@
 /* clocks.c - the clocks of steered servers, and waits that let servers react.
- * Layer: tester/cluster/scenario. See clocks.h.
+ * Layer: tester/cluster/scenario/steered. See clocks.h.
  *
  * Lending time is a legal schedule for every Raft, so a wrong guess here
  * accuses nobody. It is avoided where it is needless, because each loan brings
  * the server's timeout closer. */
-#include "tester/cluster/scenario/clocks.h"
+#include "tester/cluster/scenario/steered/clocks.h"
 
 #include <string.h>
 
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/test_thread.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 enum {
     SERVERS_MOST = 32,

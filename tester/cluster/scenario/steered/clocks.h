@@ -1,14 +1,14 @@
 /* clocks.h - the clocks of steered servers, and waits that let servers react.
- * Layer: tester/cluster/scenario; includes tester/cluster/harness. Call it on
- * fibers of the tester.
+ * Layer: tester/cluster/scenario/steered; includes tester/cluster/harness. Call
+ * it on fibers of the tester.
  *
  * A script stops clocks, so that no server acts by itself. Most Rafts still act
  * on each message at once, but an answer in a call of its own may wait for a
  * thread that polls, or for the pause after a failed call. The waits below
  * therefore lend time to a stopped server that has not answered, unless the run
  * has shown that this Raft needs none. */
-#ifndef TESTER_CLUSTER_SCENARIO_CLOCKS_H
-#define TESTER_CLUSTER_SCENARIO_CLOCKS_H
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_CLOCKS_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_CLOCKS_H
 
 #include "tester/cluster/harness/test.h"
 

@@ -1,12 +1,12 @@
 /* compaction.c - waits until a snapshot of the service has taken effect.
- * Layer: tester/cluster/scenario. See compaction.h. */
-#include "tester/cluster/scenario/compaction.h"
+ * Layer: tester/cluster/scenario/steered. See compaction.h. */
+#include "tester/cluster/scenario/steered/compaction.h"
 
 #include "persister/store.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/play.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/play.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 enum { COMPACTION_MS = 10100 }; /* R22, with a margin for slow tickers */
 

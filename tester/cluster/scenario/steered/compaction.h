@@ -1,12 +1,12 @@
 /* compaction.h - waits until a snapshot of the service has taken effect.
- * Layer: tester/cluster/scenario. Call it on fibers of the tester, in a test
- * with snapshots and without a service.
+ * Layer: tester/cluster/scenario/steered. Call it on fibers of the tester, in a
+ * test with snapshots and without a service.
  *
  * A Raft may compact its log up to 10 s after raft_snapshot()
  * (docs/raft-contract.md, R22). A script that went on at once would play its
  * remaining steps on the whole log, and test nothing. */
-#ifndef TESTER_CLUSTER_SCENARIO_COMPACTION_H
-#define TESTER_CLUSTER_SCENARIO_COMPACTION_H
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_COMPACTION_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_COMPACTION_H
 
 #include "tester/cluster/harness/test.h"
 

@@ -1,10 +1,10 @@
 /* elections.c - elections by script.
- * Layer: tester/cluster/scenario. See elections.h.
+ * Layer: tester/cluster/scenario/steered. See elections.h.
  *
  * All that the candidate sends is held first. Its state then tells what those
  * messages can be: requests for pre-votes, for votes in some term, or those of
  * a leader. That decides whether they arrive, whatever their methods are. */
-#include "tester/cluster/scenario/elections.h"
+#include "tester/cluster/scenario/steered/elections.h"
 
 #include <inttypes.h>
 

@@ -1,14 +1,14 @@
 /* elections.h - elections by script.
- * Layer: tester/cluster/scenario; includes tester/cluster/harness. Call it on
- * fibers of the tester, after take_control().
+ * Layer: tester/cluster/scenario/steered; includes tester/cluster/harness. Call
+ * it on fibers of the tester, after take_control().
  *
  * Both functions wait as long as the contract allows for each round, and fail
  * the run if the server starts no election at all (R5). Messages that were held
  * before stay held, whoever sent them. */
-#ifndef TESTER_CLUSTER_SCENARIO_ELECTIONS_H
-#define TESTER_CLUSTER_SCENARIO_ELECTIONS_H
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_ELECTIONS_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_ELECTIONS_H
 
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 /* Whether the first messages of a new leader are delivered. */
 enum first_messages { DELIVERED, LOST };

@@ -1,6 +1,6 @@
 /* live.c - the steps of a scenario that set links, let time pass, and move
- * single messages. Layer: tester/cluster/scenario. See live.h. */
-#include "tester/cluster/scenario/live.h"
+ * single messages. Layer: tester/cluster/scenario/steered. See live.h. */
+#include "tester/cluster/scenario/steered/live.h"
 
 #include <limits.h>
 
@@ -13,11 +13,11 @@
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/clerks.h"
-#include "tester/cluster/scenario/recovery.h"
-#include "tester/cluster/scenario/slow.h"
-#include "tester/cluster/scenario/span.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/clerks.h"
+#include "tester/cluster/scenario/steered/recovery.h"
+#include "tester/cluster/scenario/steered/slow.h"
+#include "tester/cluster/scenario/steered/span.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 enum {
     FREEZE_MS = 30, /* until calls over cut links have failed (flow.h) */

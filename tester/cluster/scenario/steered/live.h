@@ -1,16 +1,16 @@
 /* live.h - the steps of a scenario that set links, let time pass, and move
- * single messages. Layer: tester/cluster/scenario; play.h plays them.
+ * single messages. Layer: tester/cluster/scenario/steered; play.h plays them.
  *
  * Unlike the other steps, these lose no message by themselves: what is under
  * way when a step ends is held, and continues at the next step that lets time
  * pass.
  */
-#ifndef TESTER_CLUSTER_SCENARIO_LIVE_H
-#define TESTER_CLUSTER_SCENARIO_LIVE_H
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_LIVE_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_LIVE_H
 
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/oracle/command.h"
-#include "tester/cluster/scenario/play.h"
+#include "tester/cluster/scenario/steered/play.h"
 
 /* Play one. Return NULL, or why this Raft does not take part (static text). */
 const char *live_step(struct cluster *c, const struct scenario_step *step);

@@ -1,6 +1,6 @@
 /* play.c - plays the steps of a scenario.
- * Layer: tester/cluster/scenario. See play.h. */
-#include "tester/cluster/scenario/play.h"
+ * Layer: tester/cluster/scenario/steered. See play.h. */
+#include "tester/cluster/scenario/steered/play.h"
 
 #include <stdio.h>
 
@@ -13,13 +13,13 @@
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/harness/silences.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/catch_up.h"
-#include "tester/cluster/scenario/clerks.h"
-#include "tester/cluster/scenario/compaction.h"
-#include "tester/cluster/scenario/elections.h"
-#include "tester/cluster/scenario/live.h"
-#include "tester/cluster/scenario/slow.h"
-#include "tester/cluster/scenario/span.h"
+#include "tester/cluster/scenario/steered/catch_up.h"
+#include "tester/cluster/scenario/steered/clerks.h"
+#include "tester/cluster/scenario/steered/compaction.h"
+#include "tester/cluster/scenario/steered/elections.h"
+#include "tester/cluster/scenario/steered/live.h"
+#include "tester/cluster/scenario/steered/slow.h"
+#include "tester/cluster/scenario/steered/span.h"
 #include "tester/util/text.h"
 
 /* How long a leader runs within a step at least: two heartbeats of the slowest
@@ -454,7 +454,7 @@ static const char *play_none(struct cluster *c,
 static const char *(*const players[SCENARIO_KINDS])(
     struct cluster *, const struct scenario_step *) = {
 #define STEP(kind, word, traits, player, ...) play_##player,
-#include "tester/cluster/scenario/steps.def"
+#include "tester/cluster/scenario/format/steps.def"
 #undef STEP
 };
 

@@ -1,6 +1,6 @@
 /* play.h - plays the steps of a scenario on a cluster.
- * Layer: tester/cluster/scenario; includes scenario and tester/cluster/harness.
- * Call it on a fiber of the tester.
+ * Layer: tester/cluster/scenario/steered; includes scenario and
+ * tester/cluster/harness. Call it on a fiber of the tester.
  *
  *     char why[PLAY_WHY_BYTES];
  *     play_begin(c);
@@ -15,11 +15,11 @@
  * A step only arranges. A Raft that the contract allows to refuse it is not
  * accused. The oracle judges, as in every test: a broken rule ends the run, at
  * the place that the handle c names (cluster_at()). */
-#ifndef TESTER_CLUSTER_SCENARIO_PLAY_H
-#define TESTER_CLUSTER_SCENARIO_PLAY_H
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_PLAY_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_PLAY_H
 
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 enum { PLAY_WHY_BYTES = 160 };
 

@@ -1,6 +1,6 @@
 /* premise.c - demands progress where every right solution makes it.
- * Layer: tester/cluster/scenario. See premise.h. */
-#include "tester/cluster/scenario/premise.h"
+ * Layer: tester/cluster/scenario/steered. See premise.h. */
+#include "tester/cluster/scenario/steered/premise.h"
 
 #include <stdio.h>
 
@@ -18,7 +18,7 @@
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/cluster/harness/rsm_calls.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 /* Until what is late has arrived, and a call to a server that was cut off has
  * failed (docs/labs.md §1.3). */

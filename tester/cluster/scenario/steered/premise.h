@@ -1,14 +1,14 @@
 /* premise.h - demands progress where every right solution makes it.
- * Layer: tester/cluster/scenario.
+ * Layer: tester/cluster/scenario/steered.
  * Call it on the first thread of a test, once its other threads begin no
  * further call.
  *
  * A shrinker that only kept "no agreement" would cut all servers off. */
-#ifndef TESTER_DEBUG_SHRINK_PREMISE_H
-#define TESTER_DEBUG_SHRINK_PREMISE_H
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_PREMISE_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_PREMISE_H
 
 #include "tester/cluster/calls/calls.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 struct lab_test;
 

@@ -1,13 +1,13 @@
 /* recovery.c - the step "demand" of a steered or timed scenario.
- * Layer: tester/cluster/scenario. See recovery.h. */
-#include "tester/cluster/scenario/recovery.h"
+ * Layer: tester/cluster/scenario/steered. See recovery.h. */
+#include "tester/cluster/scenario/steered/recovery.h"
 
 #include "base/assert.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/faults.h"
 #include "tester/cluster/harness/lab.h"
-#include "tester/cluster/scenario/premise.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/premise.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 void demand_recovery(struct cluster *c)
 {

@@ -1,8 +1,8 @@
 /* recovery.h - the step "demand" of a steered or timed scenario.
- * Layer: tester/cluster/scenario, internal. Call it on the first thread of a
- * simulated test; a process has one run. */
-#ifndef TESTER_CLUSTER_SCENARIO_RECOVERY_H
-#define TESTER_CLUSTER_SCENARIO_RECOVERY_H
+ * Layer: tester/cluster/scenario/steered, internal. Call it on the first thread
+ * of a simulated test; a process has one run. */
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_RECOVERY_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_RECOVERY_H
 
 #include "tester/cluster/harness/test_thread.h"
 

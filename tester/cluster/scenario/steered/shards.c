@@ -1,6 +1,6 @@
 /* shards.c - plays a scenario that has groups.
- * Layer: tester/cluster/scenario. See shards.h. */
-#include "tester/cluster/scenario/shards.h"
+ * Layer: tester/cluster/scenario/steered. See shards.h. */
+#include "tester/cluster/scenario/steered/shards.h"
 
 #include <stdio.h>
 
@@ -10,7 +10,7 @@
 #include "tester/cluster/harness/cluster.h"
 #include "tester/cluster/harness/faults.h"
 #include "tester/cluster/harness/groups.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 _Static_assert((int)SCENARIO_SHARDS == (int)SHARD_COUNT, "one lab");
 

@@ -1,10 +1,10 @@
 /* slow.c - the step that slows down a part of a server.
- * Layer: tester/cluster/scenario. See slow.h. */
-#include "tester/cluster/scenario/slow.h"
+ * Layer: tester/cluster/scenario/steered. See slow.h. */
+#include "tester/cluster/scenario/steered/slow.h"
 
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/silences.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 /* Of this run: a process has one. */
 static struct {

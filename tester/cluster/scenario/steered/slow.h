@@ -1,10 +1,10 @@
 /* slow.h - the step that slows down a part of a server.
- * Layer: tester/cluster/scenario. Call it on a fiber of the tester. */
-#ifndef TESTER_CLUSTER_SCENARIO_SLOW_H
-#define TESTER_CLUSTER_SCENARIO_SLOW_H
+ * Layer: tester/cluster/scenario/steered. Call it on a fiber of the tester. */
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_SLOW_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_SLOW_H
 
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Let one part of a server need so long, in all of its lives; 0 ends that. */
 void set_slow_part(struct cluster *c, int server, enum slow_part part,

@@ -1,14 +1,14 @@
 /* span.c - lets the time of a step pass, or less of it if an event comes first.
- * Layer: tester/cluster/scenario. See span.h.
+ * Layer: tester/cluster/scenario/steered. See span.h.
  *
  * The test polls instead of being woken, so that a tape can repeat the wait as
  * a series of sleeps. */
-#include "tester/cluster/scenario/span.h"
+#include "tester/cluster/scenario/steered/span.h"
 
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 enum {
     ALERT_MS = 1500,

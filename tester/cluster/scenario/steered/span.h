@@ -1,10 +1,10 @@
 /* span.h - lets the time of a step pass, or less of it if an event comes first.
- * Layer: tester/cluster/scenario. Call it on a fiber of the tester. */
-#ifndef TESTER_CLUSTER_SCENARIO_SPAN_H
-#define TESTER_CLUSTER_SCENARIO_SPAN_H
+ * Layer: tester/cluster/scenario/steered. Call it on a fiber of the tester. */
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_SPAN_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_SPAN_H
 
 #include "tester/cluster/harness/test.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Sleep for the step's ms, or until its trigger has occurred for the nth time.
  * That is noticed within 1 ms, or within 20 ms after the first 1.5 s. With a

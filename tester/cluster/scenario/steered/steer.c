@@ -1,6 +1,6 @@
 /* steer.c - what scripts and scenarios have in common.
- * Layer: tester/cluster/scenario. See steer.h. */
-#include "tester/cluster/scenario/steer.h"
+ * Layer: tester/cluster/scenario/steered. See steer.h. */
+#include "tester/cluster/scenario/steered/steer.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/harness/server_calls.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 #include "tester/util/text.h"
 
 /* Of this run: whom each leader has reached at the start of which term. */

@@ -1,17 +1,17 @@
 /* steer.h - what scripts of directed tests and steps of scenarios have in
- * common. Layer: tester/cluster/scenario; includes tester/cluster/harness. Call
- * it on fibers of the tester.
+ * common. Layer: tester/cluster/scenario/steered; includes
+ * tester/cluster/harness. Call it on fibers of the tester.
  *
  * Steering assumes only docs/raft-contract.md. It never looks into a message,
  * and it cannot tell an answer from a request: see set_answers(). */
-#ifndef TESTER_CLUSTER_SCENARIO_STEER_H
-#define TESTER_CLUSTER_SCENARIO_STEER_H
+#ifndef TESTER_CLUSTER_SCENARIO_STEERED_STEER_H
+#define TESTER_CLUSTER_SCENARIO_STEERED_STEER_H
 
 #include "raftapi/raftapi.h"
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/servers.h"
 #include "tester/cluster/oracle/command.h"
-#include "tester/cluster/scenario/clocks.h"
+#include "tester/cluster/scenario/steered/clocks.h"
 
 /* The longest times that the contract allows, with a margin for slow tickers:
  * until an election (R5), until a leader without a majority steps down (X1),

@@ -1,9 +1,9 @@
 /* building.c - a timed scenario while the fault options of "run" are read.
- * Layer: tester/cluster/scenario. See building.h. */
-#include "tester/cluster/scenario/building.h"
+ * Layer: tester/cluster/scenario/timed. See building.h. */
+#include "tester/cluster/scenario/timed/building.h"
 
 #include "sim/sim.h"
-#include "tester/cluster/scenario/aliases.h"
+#include "tester/cluster/scenario/format/aliases.h"
 #include "tester/util/append.h"
 #include "tester/util/text.h"
 

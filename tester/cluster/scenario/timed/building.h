@@ -1,11 +1,12 @@
 /* building.h - a timed scenario while the fault options of "run" are read.
- * Layer: tester/cluster/scenario, internal. See from_options.h. A function that
- * returns false has written the error, about the option that is being read. */
-#ifndef TESTER_CLUSTER_SCENARIO_BUILDING_H
-#define TESTER_CLUSTER_SCENARIO_BUILDING_H
+ * Layer: tester/cluster/scenario/timed, internal. See from_options.h. A
+ * function that returns false has written the error, about the option that is
+ * being read. */
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_BUILDING_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_BUILDING_H
 
-#include "tester/cluster/scenario/fault_values.h"
-#include "tester/cluster/scenario/from_options.h"
+#include "tester/cluster/scenario/timed/fault_values.h"
+#include "tester/cluster/scenario/timed/from_options.h"
 
 enum { BUILDING_MS_MAX = 1000 * FAULT_RUN_S_MAX };
 

@@ -1,6 +1,6 @@
 /* drawn.c - what a timed scenario leaves to the seed of its run.
- * Layer: tester/cluster/scenario. See drawn.h. */
-#include "tester/cluster/scenario/drawn.h"
+ * Layer: tester/cluster/scenario/timed. See drawn.h. */
+#include "tester/cluster/scenario/timed/drawn.h"
 
 #include "base/assert.h"
 #include "base/random.h"

@@ -1,11 +1,11 @@
 /* drawn.h - what a timed scenario leaves to the seed of its run.
- * Layer: tester/cluster/scenario. Thread-safe; nothing blocks.
+ * Layer: tester/cluster/scenario/timed. Thread-safe; nothing blocks.
  *
  * These are pure functions, so a timeline finds the same values as its run. */
-#ifndef TESTER_CLUSTER_SCENARIO_DRAWN_H
-#define TESTER_CLUSTER_SCENARIO_DRAWN_H
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_DRAWN_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_DRAWN_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 enum { DRAWN_STATE_BYTES_MOST = 4000 };
 

@@ -1,6 +1,6 @@
 /* expected.c - checks what the author of a timed scenario demands during a
- * span. Layer: tester/cluster/scenario. See expected.h. */
-#include "tester/cluster/scenario/expected.h"
+ * span. Layer: tester/cluster/scenario/timed. See expected.h. */
+#include "tester/cluster/scenario/timed/expected.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/steer.h"
 #include "tester/util/server_names.h"
 
 #define OWN_DEMAND                                                             \

@@ -1,11 +1,11 @@
 /* expected.h - checks what the author of a timed scenario demands during a
- * span. Layer: tester/cluster/scenario. Call the functions on the first thread
- * of a simulated test; a process has one run. */
-#ifndef TESTER_CLUSTER_SCENARIO_EXPECTED_H
-#define TESTER_CLUSTER_SCENARIO_EXPECTED_H
+ * span. Layer: tester/cluster/scenario/timed. Call the functions on the first
+ * thread of a simulated test; a process has one run. */
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_EXPECTED_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_EXPECTED_H
 
 #include "tester/cluster/harness/test_thread.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Begin an "expect" without aliases, which is step `at` of the scenario, from
  * 0. Threads of its own check it while the later steps are played. */

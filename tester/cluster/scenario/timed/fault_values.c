@@ -1,10 +1,10 @@
 /* fault_values.c - parses the values of the fault options.
- * Layer: tester/cluster/scenario. See fault_values.h. */
-#include "tester/cluster/scenario/fault_values.h"
+ * Layer: tester/cluster/scenario/timed. See fault_values.h. */
+#include "tester/cluster/scenario/timed/fault_values.h"
 
 #include <string.h>
 
-#include "tester/cluster/scenario/aliases.h"
+#include "tester/cluster/scenario/format/aliases.h"
 
 /* A number is held in millionths, and its whole part stops growing at a value
  * that every caller refuses. */

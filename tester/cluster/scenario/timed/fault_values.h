@@ -1,10 +1,10 @@
 /* fault_values.h - parses values such as 20%, 5-50ms and 0,leader-to-follower.
- * Layer: tester/cluster/scenario, internal. Thread-safe; nothing blocks.
+ * Layer: tester/cluster/scenario/timed, internal. Thread-safe; nothing blocks.
  *
  * Each function returns NULL, or static text that says what is wrong and what
  * to write. All arithmetic is on integers, so no locale or rounding matters. */
-#ifndef TESTER_CLUSTER_SCENARIO_FAULT_VALUES_H
-#define TESTER_CLUSTER_SCENARIO_FAULT_VALUES_H
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_FAULT_VALUES_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_FAULT_VALUES_H
 
 #include <stdbool.h>
 #include <stdint.h>

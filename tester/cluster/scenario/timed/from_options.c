@@ -1,11 +1,11 @@
 /* from_options.c - builds a timed scenario from the fault options of "run".
- * Layer: tester/cluster/scenario. See from_options.h. */
-#include "tester/cluster/scenario/from_options.h"
+ * Layer: tester/cluster/scenario/timed. See from_options.h. */
+#include "tester/cluster/scenario/timed/from_options.h"
 
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/cluster/scenario/building.h"
+#include "tester/cluster/scenario/timed/building.h"
 #include "tester/util/text.h"
 
 enum {

@@ -1,10 +1,10 @@
 /* from_options.h - builds a timed scenario from the fault options of "run".
- * Layer: tester/cluster/scenario. The guide: docs/scenarios.md.
+ * Layer: tester/cluster/scenario/timed. The guide: docs/scenarios.md.
  * Thread-safe; nothing blocks. */
-#ifndef TESTER_CLUSTER_SCENARIO_FROM_OPTIONS_H
-#define TESTER_CLUSTER_SCENARIO_FROM_OPTIONS_H
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_FROM_OPTIONS_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_FROM_OPTIONS_H
 
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 enum { FAULT_OPTIONS_MAX = 50, FAULT_RUN_S_MAX = 300 };
 

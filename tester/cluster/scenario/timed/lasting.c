@@ -1,12 +1,12 @@
 /* lasting.c - the faults of a timed scenario that end by themselves.
- * Layer: tester/cluster/scenario. See lasting.h. */
-#include "tester/cluster/scenario/lasting.h"
+ * Layer: tester/cluster/scenario/timed. See lasting.h. */
+#include "tester/cluster/scenario/timed/lasting.h"
 
 #include "base/assert.h"
 #include "tester/cluster/harness/control.h"
-#include "tester/cluster/scenario/live.h"
-#include "tester/cluster/scenario/slow.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/live.h"
+#include "tester/cluster/scenario/steered/slow.h"
+#include "tester/cluster/scenario/steered/steer.h"
 #include "tester/util/append.h"
 
 struct fault {

@@ -1,16 +1,16 @@
 /* lasting.h - the faults of a timed scenario that end by themselves, and may
  * overlap.
- * Layer: tester/cluster/scenario, internal. Call it on the first thread of a
- * simulated test; a process has one run.
+ * Layer: tester/cluster/scenario/timed, internal. Call it on the first thread
+ * of a simulated test; a process has one run.
  *
  * A link is open unless some fault cuts it. A server restarts when the last of
  * its outages ends, and likewise resumes, but a crash ends its pauses. Of
  * several losses, delays or speeds of one part, the newest is in effect. */
-#ifndef TESTER_CLUSTER_SCENARIO_LASTING_H
-#define TESTER_CLUSTER_SCENARIO_LASTING_H
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_LASTING_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_LASTING_H
 
 #include "tester/cluster/harness/test_thread.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Begin a "partition", "links", "outage", "stall", "slow", "disturb" or "delay"
  * without aliases. Those on messages need control of the flows. */

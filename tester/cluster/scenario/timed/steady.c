@@ -1,6 +1,6 @@
 /* steady.c - the steady load of a timed scenario, and the demand that ends it.
- * Layer: tester/cluster/scenario. See steady.h. */
-#include "tester/cluster/scenario/steady.h"
+ * Layer: tester/cluster/scenario/timed. See steady.h. */
+#include "tester/cluster/scenario/timed/steady.h"
 
 #include "base/assert.h"
 #include "tester/cluster/harness/clients/history.h"
@@ -9,10 +9,10 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/drawn.h"
-#include "tester/cluster/scenario/premise.h"
-#include "tester/cluster/scenario/recovery.h"
-#include "tester/cluster/scenario/steer.h"
+#include "tester/cluster/scenario/steered/premise.h"
+#include "tester/cluster/scenario/steered/recovery.h"
+#include "tester/cluster/scenario/steered/steer.h"
+#include "tester/cluster/scenario/timed/drawn.h"
 
 /* With few keys, the clerks see each other's writes. */
 enum { CLERKS = 3, KEYS = 2 };

@@ -1,11 +1,11 @@
 /* steady.h - the steady load of a timed scenario, and the demand that ends it.
- * Layer: tester/cluster/scenario, internal. Call it on the first thread of a
- * simulated test; a process has one run. */
-#ifndef TESTER_CLUSTER_SCENARIO_STEADY_H
-#define TESTER_CLUSTER_SCENARIO_STEADY_H
+ * Layer: tester/cluster/scenario/timed, internal. Call it on the first thread
+ * of a simulated test; a process has one run. */
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_STEADY_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_STEADY_H
 
 #include "tester/cluster/harness/test_thread.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Start a "load" on threads of its own, at most once. Every server that claims
  * to lead gets a new command after each pause, from a thread for that server if

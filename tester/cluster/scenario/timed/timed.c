@@ -1,6 +1,6 @@
 /* timed.c - plays the steps of a scenario at given times.
- * Layer: tester/cluster/scenario. See timed.h. */
-#include "tester/cluster/scenario/timed.h"
+ * Layer: tester/cluster/scenario/timed. See timed.h. */
+#include "tester/cluster/scenario/timed/timed.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,15 +13,15 @@
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
 #include "tester/cluster/harness/observe.h"
-#include "tester/cluster/scenario/aliases.h"
-#include "tester/cluster/scenario/clerks.h"
-#include "tester/cluster/scenario/drawn.h"
-#include "tester/cluster/scenario/expected.h"
-#include "tester/cluster/scenario/lasting.h"
-#include "tester/cluster/scenario/live.h"
-#include "tester/cluster/scenario/steady.h"
-#include "tester/cluster/scenario/steer.h"
-#include "tester/cluster/scenario/victims.h"
+#include "tester/cluster/scenario/format/aliases.h"
+#include "tester/cluster/scenario/steered/clerks.h"
+#include "tester/cluster/scenario/steered/live.h"
+#include "tester/cluster/scenario/steered/steer.h"
+#include "tester/cluster/scenario/timed/drawn.h"
+#include "tester/cluster/scenario/timed/expected.h"
+#include "tester/cluster/scenario/timed/lasting.h"
+#include "tester/cluster/scenario/timed/steady.h"
+#include "tester/cluster/scenario/timed/victims.h"
 
 /* Long enough for an election and an agreement (docs/raft-contract.md, B5 and
  * B6). */
@@ -206,7 +206,7 @@ static void timed_demand(const struct turn *t)
 
 static void (*const players[SCENARIO_KINDS])(const struct turn *t) = {
 #define STEP(kind, word, traits, player, timing, ...) PLAYER_OF_##timing,
-#include "tester/cluster/scenario/steps.def"
+#include "tester/cluster/scenario/format/steps.def"
 #undef STEP
 };
 

@@ -1,13 +1,13 @@
 /* timed_options.c - reads the fault options of "run" that have times.
- * Layer: tester/cluster/scenario. See building.h. */
-#include "tester/cluster/scenario/building.h"
+ * Layer: tester/cluster/scenario/timed. See building.h. */
+#include "tester/cluster/scenario/timed/building.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "tester/cluster/harness/message_faults.h"
-#include "tester/cluster/scenario/aliases.h"
+#include "tester/cluster/scenario/format/aliases.h"
 #include "tester/util/text.h"
 
 enum {

@@ -1,13 +1,13 @@
 /* victims.c - finds the servers that the aliases of a timed step stand for.
- * Layer: tester/cluster/scenario. See victims.h. */
-#include "tester/cluster/scenario/victims.h"
+ * Layer: tester/cluster/scenario/timed. See victims.h. */
+#include "tester/cluster/scenario/timed/victims.h"
 
 #include "base/assert.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"
-#include "tester/cluster/scenario/aliases.h"
-#include "tester/cluster/scenario/steer.h"
-#include "tester/cluster/scenario/table.h"
+#include "tester/cluster/scenario/format/aliases.h"
+#include "tester/cluster/scenario/format/table.h"
+#include "tester/cluster/scenario/steered/steer.h"
 
 enum { POLL_MS = 50 };
 

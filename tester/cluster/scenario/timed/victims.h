@@ -1,15 +1,15 @@
 /* victims.h - finds the servers that the aliases of a timed step stand for.
- * Layer: tester/cluster/scenario, internal. Call it on the first thread of a
- * simulated test; a process has one run.
+ * Layer: tester/cluster/scenario/timed, internal. Call it on the first thread
+ * of a simulated test; a process has one run.
  *
  * "leader" leads the highest term when its step begins. "old-leader" is the
  * server that "leader" last stood for at an earlier time. A follower's alias
  * keeps its server until a step finds that this server leads. */
-#ifndef TESTER_CLUSTER_SCENARIO_VICTIMS_H
-#define TESTER_CLUSTER_SCENARIO_VICTIMS_H
+#ifndef TESTER_CLUSTER_SCENARIO_TIMED_VICTIMS_H
+#define TESTER_CLUSTER_SCENARIO_TIMED_VICTIMS_H
 
 #include "tester/cluster/harness/test_thread.h"
-#include "tester/cluster/scenario/scenario.h"
+#include "tester/cluster/scenario/format/scenario.h"
 
 /* Can a call on a server wait for seconds, as a pause or a slow part holds it
  * up? Then no thread of the test may call more than one server. */

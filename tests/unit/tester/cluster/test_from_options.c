@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "tester/cluster/scenario/fault_values.h"
-#include "tester/cluster/scenario/from_options.h"
+#include "tester/cluster/scenario/timed/fault_values.h"
+#include "tester/cluster/scenario/timed/from_options.h"
 #include "tests/support/seeds.h"
 #include "tests/support/suites.h"
 #include <check.h>

@@ -1,7 +1,7 @@
 /* test_play.c - steps of scenarios, played with the reference Raft.
  * Layer: tests. The files in tester/labs/scenarios/ test what steps do to a
  * wrong Raft. */
-#include "tester/cluster/scenario/play.h"
+#include "tester/cluster/scenario/steered/play.h"
 
 #include "tests/support/reference.h"
 #include "tests/support/suites.h"

@@ -1,5 +1,6 @@
 /* test_rotation.c - which server plays which role
- * (tester/cluster/harness/rotation.h, scenario/rotated.h). Layer: tests. */
+ * (tester/cluster/harness/rotation.h, scenario/format/rotated.h). Layer: tests.
+ */
 #include "tests/support/suites.h"
 
 #include <jansson.h>
@@ -8,7 +9,7 @@
 
 #include "base/random.h"
 #include "tester/cluster/harness/rotation.h"
-#include "tester/cluster/scenario/rotated.h"
+#include "tester/cluster/scenario/format/rotated.h"
 #include "tester/labs/registry.h"
 
 START_TEST(consecutive_seeds_give_each_role_to_each_server)

@@ -47,9 +47,11 @@ static void reword_change(struct condensing *in, struct scenario_step *step)
     bytes_free(&step->value);
     bytes_free(&step->key_bytes);
     step->kind = moved == 1 ? LIKE_MOVE_SHARD : LIKE_REASSIGN;
-    step->numbers[1] = moved == 1 ? last : 0;
+    step->reshard.groups = 0;
+    step->reshard.times = 0;
     if (moved == 1) {
-        step->numbers[2] = owner_in(in->announced, last);
+        step->shard = last;
+        step->group = owner_in(in->announced, last);
     } else {
         step->key_bytes = bytes_of_text(lab_xstrdup(owners));
     }

@@ -28,28 +28,28 @@ static bool halve(int *number)
 }
 
 /* Leave the lowest or the highest of several bits out. */
-static bool drop_bit(int *set, int among, bool is_lowest)
+static bool drop_bit(uint32_t *set, uint32_t among, bool is_lowest)
 {
-    unsigned bits = (unsigned)(*set & among);
+    unsigned bits = *set & among;
     if (__builtin_popcount(bits) < 2) {
         return false;
     }
     *set &=
-        ~(1 << (is_lowest ? __builtin_ctz(bits) : 31 - __builtin_clz(bits)));
+        ~(1U << (is_lowest ? __builtin_ctz(bits) : 31 - __builtin_clz(bits)));
     return true;
 }
 
 static bool lessen_fill(struct scenario_step *step, int way)
 {
     return way == 0   ? clear(&step->count)
-           : way == 1 ? clear(&step->numbers[3])
-           : way == 2 ? halve(&step->numbers[2])
-                      : halve(&step->numbers[3]);
+           : way == 1 ? clear(&step->fill.bytes)
+           : way == 2 ? halve(&step->fill.keys)
+                      : halve(&step->fill.bytes);
 }
 
 static bool lessen_changes(struct scenario_step *step, int way)
 {
-    int *times = &step->numbers[3];
+    int *times = &step->reshard.times;
     if (way == 0 && halve(times)) {
         if (*times == 1) {
             *times = step->ms = 0;
@@ -69,9 +69,10 @@ bool lessen_step(struct scenario_step *step, int way)
     case LIKE_REGROUP:
         return lessen_changes(step, way);
     case LIKE_OUTAGE:
-        return way < 2 && drop_bit(&step->numbers[0], INT32_MAX, way == 0);
+        return way < 2 && drop_bit(&step->outage.groups, INT32_MAX, way == 0);
     case LIKE_DISTURB:
-        return way < 2 && drop_bit(&step->numbers[1], MESSAGE_FAULTS, way == 0);
+        return way < 2 &&
+               drop_bit(&step->disturb.faults, MESSAGE_FAULTS, way == 0);
     case LIKE_DEMAND_MOVE:
         *step = (struct scenario_step){LIKE_DEMAND_KEYS,
                                        .after_ms = step->after_ms};

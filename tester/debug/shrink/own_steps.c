@@ -91,28 +91,28 @@ static bool demand_earlier(struct reducing *r, size_t i)
 
 static void lighten_load(struct reducing *r, size_t i)
 {
-    const struct scenario_step *load = &r->own->plan.steps[i];
-    if (load->numbers[0] > 0) {
-        copy(r)->steps[i].ms = drawn_pause_ms(load, r->own->plan.head.seed);
-        r->tried.steps[i].numbers[0] = 0;
+    const struct scenario_step *step = &r->own->plan.steps[i];
+    if (step->load.most_ms > 0) {
+        copy(r)->steps[i].ms = drawn_pause_ms(step, r->own->plan.head.seed);
+        r->tried.steps[i].load.most_ms = 0;
         lessen(r);
     }
-    if (load->reads) {
+    if (step->reads) {
         copy(r)->steps[i].reads = false;
         lessen(r);
     }
-    if (load->new_clerks) {
+    if (step->new_clerks) {
         copy(r)->steps[i].new_clerks = false;
         lessen(r);
     }
-    if (r->own->plan.head.service && load->numbers[1] != 1) {
-        copy(r)->steps[i].numbers[1] = 1;
+    if (r->own->plan.head.service && step->load.clerks != 1) {
+        copy(r)->steps[i].load.clerks = 1;
         lessen(r);
     }
 
     do {
         copy(r)->steps[i].ms *= 2;
-    } while (load->numbers[0] == 0 && load->ms <= PAUSE_MS_MOST / 2 &&
+    } while (step->load.most_ms == 0 && step->ms <= PAUSE_MS_MOST / 2 &&
              lessen(r));
 }
 

@@ -102,9 +102,9 @@ void plan_renumber_clerks(struct shrink_plan *plan)
             *place = *place ? *place : ++known;
             step->caller = HOST_CLERK(*place - 1);
         } else if (step_key(step->kind, "clerk")) {
-            int *place = &places[step->numbers[0]];
+            int *place = &places[step->clerk];
             *place = *place ? *place : ++known;
-            step->numbers[0] = *place - 1;
+            step->clerk = *place - 1;
         }
     }
 }

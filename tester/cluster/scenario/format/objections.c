@@ -119,8 +119,8 @@ static const char *fault_objection(const struct scenario *scenario,
     if (scenario_has(&before, DO_DEMAND)) {
         return "no step can follow a \"demand\"";
     }
-    if (kind == DO_DEMAND && step->numbers[0] != DEMAND_PROGRESS &&
-        (step->numbers[0] != DEMAND_CALLS || !has_clerks(scenario, step))) {
+    if (kind == DO_DEMAND && step->demand.what != DEMAND_PROGRESS &&
+        (step->demand.what != DEMAND_CALLS || !has_clerks(scenario, step))) {
         return "without \"like\", \"what\" must be \"progress\", or with "
                "clerks \"an answer to each call\"";
     }
@@ -136,11 +136,11 @@ static const char *fault_objection(const struct scenario *scenario,
         return "\"leader\" and \"for_ms\" need \"at_ns\": add it, or leave "
                "them out";
     }
-    if (kind == DO_DELAY && step->numbers[0] > step->numbers[1]) {
+    if (kind == DO_DELAY && step->delay.least_ms > step->delay.most_ms) {
         return "\"most_ms\" must be at least \"least_ms\"";
     }
     if (kind == DO_DISTURB &&
-        (step->numbers[1] & ~(LOSE_REQUEST | LOSE_REPLY))) {
+        (step->disturb.faults & ~(unsigned)(LOSE_REQUEST | LOSE_REPLY))) {
         return "without \"like\", the \"faults\" are \"lost\" and "
                "\"unanswered\"";
     }
@@ -220,11 +220,11 @@ static const char *timed_objection(const struct scenario *scenario,
         return "with \"at_ns\" a link is \"cut\", perhaps with \"for_ms\", or "
                "\"open\", and has no \"only\"";
     }
-    if (kind == DO_LOAD && step->numbers[0] > 0 &&
-        step->numbers[0] < step->ms) {
+    if (kind == DO_LOAD && step->load.most_ms > 0 &&
+        step->load.most_ms < step->ms) {
         return "\"most_ms\" must be at least \"ms\"";
     }
-    if ((step->new_clerks || (kind == DO_LOAD && step->numbers[1] > 0)) &&
+    if ((step->new_clerks || (kind == DO_LOAD && step->load.clerks > 0)) &&
         !scenario->service) {
         return "a load's clerks need a \"service\": add one beside \"servers\"";
     }
@@ -369,7 +369,7 @@ const char *like_objection(const struct scenario *scenario,
         return "a scenario that begins with \"episode\" has \"work\" and "
                "\"settle\"; any other has calls and \"demand\"";
     }
-    if (kind == LIKE_LATENCY && !(step->numbers[0] && step->numbers[1])) {
+    if (kind == LIKE_LATENCY && !(step->senders && step->receivers)) {
         return "\"senders\" and \"receivers\" each need a server";
     }
     return kind_is(kind, IS_RULE) ? rule_objection(step) : NULL;

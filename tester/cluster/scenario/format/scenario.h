@@ -41,7 +41,6 @@ enum {
     LIKE_CLERKS_MAX = 64,
     LIKE_DELAY_MS_MAX = 300000,
     LIKE_THEN_MS = 7000, /* unless then_ms is given */
-    LIKE_NUMBERS = 4,
     LIKE_SHARDS_MAX = 12,
     LIKE_FILL_BYTES_MAX = 1 << 20, /* of all values of one step */
 };
@@ -167,7 +166,7 @@ enum kind_trait {
     IS_DRAWN = 1 << 12,     /* each seed draws its faults anew */
     NO_EPISODE = 1 << 13,   /* it cannot follow "episode" */
     IS_CALL = 1 << 14,      /* it has a thread of its own */
-    BY_CLERK = 1 << 15,     /* a call by the clerk in numbers[0] */
+    BY_CLERK = 1 << 15,     /* a call by the step's clerk */
     ON_KEY = 1 << 16,       /* a call about key_bytes */
     LOADS = 1 << 17,        /* it writes or reads a whole shard */
     RELIED_ON = 1 << 18,    /* later steps may rely on its return */
@@ -230,10 +229,79 @@ struct scenario_step {
     char *method, *every, *next;
     char *args;                    /* a JSON object */
     struct bytes key_bytes, value; /* a zero byte follows each */
-    int numbers[LIKE_NUMBERS];
     uint64_t owners;
     char *note; /* for readers; NULL: none */
     int line;   /* in the file it was read from; 0: in none */
+
+    /* What only one family of steps has. Check the kind before reading it.
+     * The largest comes first, because an initializer may zero only that. */
+    union {
+        struct {
+            uint32_t servers;
+            uint32_t faults; /* as in struct disturbance */
+            int per_1000, most_ms;
+        } disturb;
+        struct {
+            int most_ms, clerks;
+        } load;
+        struct {
+            int least_ms, most_ms;
+        } delay;
+        struct {
+            enum demand what;
+            enum minority minority;
+        } demand;
+
+        /* Only in like_steps.def. */
+        struct {
+            enum scenario_point point;
+            int nth;
+        } stop; /* crash_at, pause_at */
+        struct {
+            int s;
+            uint32_t awake;
+        } pass_time;
+        struct {
+            int traffic; /* enum flow_kind */
+            int fate;    /* enum flow_fate */
+        } flow;
+        struct {
+            int per_1000;
+        } drift;
+        struct {
+            int ms;
+        } time; /* latency, jump, slow_disk, slow_apply */
+        struct {
+            int nth;
+        } stall;
+        struct {
+            uint32_t groups;
+            enum outage_who who;
+            enum outage_how how;
+        } outage;
+        struct {
+            int is_reliable;
+        } network;
+        struct {
+            int is_on;
+        } setting; /* reordering, stalls */
+        struct {
+            int requests, replies, copies;
+        } late_per_1000;
+        struct {
+            int number;
+        } configuration; /* also of a change */
+        struct {
+            int version;
+        } put;
+        struct {
+            int keys, bytes;
+        } fill;
+        struct {
+            uint32_t groups;
+            int times;
+        } reshard; /* move_shard, regroup */
+    };
 };
 
 /* For how long an "expect" with a time holds. */
@@ -241,6 +309,14 @@ static inline int expect_span_ms(const struct scenario_step *step)
 {
     return step->for_ms > 0 ? step->for_ms : step->ms;
 }
+
+/* Copy the arguments of a step of like_steps.def to those of its call of the
+ * harness, or back. The call's further arguments are left alone. */
+void step_get_arguments(const struct scenario_step *step, int64_t *args);
+void step_set_arguments(struct scenario_step *step, const int64_t *args);
+
+/* Would each of them be within the range of its key? */
+bool step_takes_arguments(enum scenario_kind kind, const int64_t *args);
 
 /* The word for a kind of step in files, "elect"; static. */
 const char *step_word(enum scenario_kind kind);

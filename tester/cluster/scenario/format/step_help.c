@@ -39,14 +39,14 @@ static void print_example(enum scenario_kind kind, bool is_timed, FILE *to)
         .state = LINK_CUT,
     };
     if (kind == DO_DISTURB) {
-        step.numbers[0] = 1 << 0 | 1 << 1;
-        step.numbers[1] = LOSE_REQUEST | LOSE_REPLY;
-        step.numbers[2] = 200;
+        step.disturb.servers = 1 << 0 | 1 << 1;
+        step.disturb.faults = LOSE_REQUEST | LOSE_REPLY;
+        step.disturb.per_1000 = 200;
     } else if (kind == DO_EXPECT) {
         step.with = 0;
     } else if (kind == DO_DELAY) {
-        step.numbers[0] = 5;
-        step.numbers[1] = 50;
+        step.delay.least_ms = 5;
+        step.delay.most_ms = 50;
     }
     bool may_end_early = false;
     for (const struct key *key = step_table[kind].keys; key->name; key++) {

@@ -10,15 +10,21 @@
 #define NAMED(type, name, field) {#name, KEY_##type, AT(field), .needed = true},
 #define MAY_NAMED(type, name, field)                                           \
     {#name, KEY_##type, AT(field), .needed = false},
-#define NEED(type, field)  NAMED(type, field, field)
-#define MAY(type, field)   MAY_NAMED(type, field, field)
-#define ARG(type, name, n) NAMED(type, name, numbers[n])
+#define NEED(type, field) NAMED(type, field, field)
+#define MAY(type, field)  MAY_NAMED(type, field, field)
+#define KEY_WITH(type, name, field, ...)                                       \
+    {#name, KEY_##type, AT(field), __VA_ARGS__},
 #define EITHER(type, name, other, field)                                       \
-    {#name, KEY_##type, AT(field), .needed = true, .alias = #other},
-#define NUMBER(name, n, least, most)                                           \
-    {#name, KEY_NUMBER, AT(numbers[n]), true, NULL, least, most, NULL},
-#define MAY_NUMBER(name, n, least, most)                                       \
-    {#name, KEY_NUMBER, AT(numbers[n]), false, NULL, least, most, NULL},
+    KEY_WITH(type, name, field, .needed = true, .alias = #other)
+#define NUMBER(name, field, from, to)                                          \
+    KEY_WITH(NUMBER, name, field, .needed = true, .least = from, .most = to)
+#define MAY_NUMBER(name, field, from, to)                                      \
+    KEY_WITH(NUMBER, name, field, .least = from, .most = to)
+#define ARG_WITH(type, name, field, ...)                                       \
+    KEY_WITH(type, name, field, .is_argument = true, __VA_ARGS__)
+#define ARG(type, name, field) ARG_WITH(type, name, field, .needed = true)
+#define ARG_NUMBER(name, field, from, to)                                      \
+    ARG_WITH(NUMBER, name, field, .needed = true, .least = from, .most = to)
 #define ROW(word, traits, sentence, ...)                                       \
     {word, sentence, traits, {NAMED(DO, do, kind) __VA_ARGS__ MAY(TEXT, note)}},
 
@@ -167,6 +173,42 @@ const struct key *step_key(enum scenario_kind kind, const char *name)
         key++;
     }
     return key->name ? key : NULL;
+}
+
+void step_get_arguments(const struct scenario_step *step, int64_t *args)
+{
+    for (const struct key *key = step_table[step->kind].keys; key->name;
+         key++) {
+        if (key->is_argument) {
+            *args++ = *(const int *)((const char *)step + key->offset);
+        }
+    }
+}
+
+void step_set_arguments(struct scenario_step *step, const int64_t *args)
+{
+    for (const struct key *key = step_table[step->kind].keys; key->name;
+         key++) {
+        if (key->is_argument) {
+            *(int *)((char *)step + key->offset) = (int)*args++;
+        }
+    }
+}
+
+bool step_takes_arguments(enum scenario_kind kind, const int64_t *args)
+{
+    for (const struct key *key = step_table[kind].keys; key->name; key++) {
+        if (!key->is_argument) {
+            continue;
+        }
+
+        int64_t value = *args++;
+        if (key->type == KEY_NUMBER &&
+            (value < key->least || value > key->most)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 bool kind_is(enum scenario_kind kind, unsigned traits)

@@ -76,6 +76,7 @@ struct key {
     const struct key *inner; /* of an object */
     int least, most;
     const char *alias; /* is read in place of the name; NULL: none */
+    bool is_argument;  /* an int, which the row's call of the harness takes */
 };
 
 enum { STEP_KEYS_MAX = 14 };

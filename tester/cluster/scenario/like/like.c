@@ -75,9 +75,7 @@ static void make(struct cluster *c, const struct scenario_step *step)
     bool has_command = step->kind == LIKE_OFFER || step->kind == LIKE_SUBMIT;
     struct call call = {step_type_of(like_call(step->kind)), step->server,
                         .key = step->key_bytes, .value = step->value};
-    for (int i = 0; i < LIKE_NUMBERS; i++) {
-        call.args[i] = step->numbers[i];
-    }
+    step_get_arguments(step, call.args);
     if (step->kind == LIKE_DRIFT) {
         call.args[0] += call.args[1] = 1000;
     } else if (step->kind == LIKE_CONFIGURATION) {
@@ -107,7 +105,7 @@ static struct client *clerk_of(struct cluster *c, int number)
     }
     for (size_t i = 0; !role && i < play.scenario->count; i++) {
         const struct scenario_step *step = &play.scenario->steps[i];
-        role = step->numbers[0] == number ? like_role(test, step->kind) : 0;
+        role = step->clerk == number ? like_role(test, step->kind) : 0;
     }
     return play.made.clients[number] = client_new_numbered(
                c, number, role ? role : test->service, 0, NULL);
@@ -132,8 +130,8 @@ static void reconfigure_shards(struct cluster *c,
     play.made.is_served = false;
     announce_change(c);
     make(c, step);
-    struct shard_map map = ctrler_call(c, play.made.clients[step->numbers[0]],
-                                       MAP_CALL(QUERY, -1));
+    struct shard_map map =
+        ctrler_call(c, play.made.clients[step->clerk], MAP_CALL(QUERY, -1));
     announce_config(c, map.number, map.owners);
     play.made.configurations++;
     play.made.is_served = true;
@@ -163,9 +161,9 @@ static void begin_call(struct cluster *c, const struct scenario_step *step)
     struct errand *errand = &play.errands[step - play.scenario->steps];
     *errand = (struct errand){step, .is_open = true};
     if (kind_is(step->kind, BY_CLERK)) {
-        clerk_of(c, step->numbers[0]);
-        errand->before = play.last[step->numbers[0]];
-        play.last[step->numbers[0]] = errand;
+        clerk_of(c, step->clerk);
+        errand->before = play.last[step->clerk];
+        play.last[step->clerk] = errand;
     }
     detach(spawn(c, run_errand, errand));
     if (step->await && !kind_is(step->kind, RELIED_ON)) {
@@ -177,9 +175,8 @@ static void begin_call(struct cluster *c, const struct scenario_step *step)
 
 static void demand(struct cluster *c, const struct scenario_step *step)
 {
-    enum demand what = step->kind == LIKE_DEMAND_SHARD
-                           ? DEMAND_SHARD
-                           : (enum demand)step->numbers[0];
+    enum demand what =
+        step->kind == LIKE_DEMAND_SHARD ? DEMAND_SHARD : step->demand.what;
     play.is_halted = true;
     like_shards_halt();
     like_outages_forget();
@@ -190,7 +187,7 @@ static void demand(struct cluster *c, const struct scenario_step *step)
 
     premise_make(c, &play.made);
     renew_time_limit(DEMAND_S);
-    if (!premise_demand(c, &play.made, what, step->numbers[0])) {
+    if (!premise_demand(c, &play.made, what, step->shard)) {
         like_not_played(c, step,
                         "a correct solution need not make progress here");
     }
@@ -252,8 +249,8 @@ static void check_crash(struct cluster *c, int server)
 {
     const struct scenario_step *step = play.crash_at[server];
     if (step && sim_node_passed(lab_server(c->lab, server)->node,
-                                (enum sim_stop_point)step->numbers[0]) <
-                    (uint64_t)step->numbers[1]) {
+                                (enum sim_stop_point)step->stop.point) <
+                    (uint64_t)step->stop.nth) {
         like_no_effect(c, step, "the server has not come to that point");
     }
     play.crash_at[server] = NULL;
@@ -277,7 +274,6 @@ static bool exceeds_limit(struct cluster *c, const struct scenario_step *step)
 
 static void play_step(struct cluster *c, const struct scenario_step *step)
 {
-    int clerk = step->numbers[0];
     if ((step->kind == LIKE_RESTART || step->kind == LIKE_START) &&
         is_pause_planned(c, step->server)) {
         check_crash(c, step->server);
@@ -314,17 +310,17 @@ static void play_step(struct cluster *c, const struct scenario_step *step)
     case LIKE_PAUSE_AT:
     case LIKE_NO_PAUSE:
         check_crash(c, step->server);
-        play.crash_at[step->server] = step->numbers[1] > 0 ? step : NULL;
+        play.crash_at[step->server] = step->stop.nth > 0 ? step : NULL;
         make(c, step);
         break;
     case LIKE_REACH:
-        if (!clerk_of(c, clerk)) {
+        if (!clerk_of(c, step->clerk)) {
             like_not_played(c, step, "the episode's load has no such clerk");
         }
         make(c, step);
         break;
     case LIKE_WAIT:
-        if (!await(play.last[clerk], AWAIT_SURELY_S * SIM_SECOND)) {
+        if (!await(play.last[step->clerk], AWAIT_SURELY_S * SIM_SECOND)) {
             like_not_played(c, step, "a call has not returned");
         }
         break;

@@ -197,7 +197,7 @@ static bool lab_has(const struct lab_test *test,
     case LIKE_SUBMIT:
         return service == ROLE_RSM;
     case LIKE_DEMAND:
-        return premise_suits(test, (enum demand)step->numbers[0]);
+        return premise_suits(test, step->demand.what);
     case LIKE_DEMAND_SHARD:
         return premise_suits(test, DEMAND_SHARD);
     case LIKE_DEMAND_KEYS:

@@ -23,8 +23,7 @@ static struct {
 static int target_of(const struct cluster *c, const struct scenario_step *step,
                      int owner)
 {
-    return step->numbers[2] > 0 ? step->numbers[2]
-                                : 1 + owner % (group_count(c) - 1);
+    return step->group > 0 ? step->group : 1 + owner % (group_count(c) - 1);
 }
 
 /* ---- shardkv -------------------------------------------------------------*/
@@ -67,7 +66,7 @@ static uint32_t change_map(struct cluster *c, struct client *clerk,
         toggle_groups(c, clerk, MAP_JOIN, groups & ~before);
         toggle_groups(c, clerk, MAP_LEAVE, before & ~groups);
     } else {
-        int shard = step->numbers[1];
+        int shard = step->shard;
         int to = target_of(c, step, group_of_gid(c, map.latest.owners[shard]));
         toggle_groups(c, clerk, MAP_JOIN, 1U << to & ~before);
         call_ctrler(c, clerk, MAP_CALL(MOVE, shard, group_gid(c, to)));
@@ -85,7 +84,7 @@ static struct layout successor(const struct cluster *c, struct layout layout,
 {
     int number = layout.number + 1;
     if (step->kind == LIKE_MOVE_SHARD) {
-        int *owner = &layout.owners[step->numbers[1]];
+        int *owner = &layout.owners[step->shard];
         *owner = target_of(c, step, *owner);
         layout.members |= 1U << *owner;
     } else if (step->kind == LIKE_REASSIGN) {

@@ -101,12 +101,14 @@ static void check_rules(struct cluster *c, const struct scenario *scenario)
 static bool takes_back(const struct scenario_step *step)
 {
     const struct step_type *type = step_type_of(like_call(step->kind));
-    return type->otherwise && step->numbers[type->argument] == type->value;
+    int64_t args[STEP_ARGS] = {0};
+
+    step_get_arguments(step, args);
+    return type->otherwise && args[type->argument] == type->value;
 }
 
 static bool is_fault(const struct scenario_step *step)
 {
-    const int *numbers = step->numbers;
     switch (step->kind) {
     case LIKE_START_ORDER:
     case LIKE_RESUME:
@@ -116,12 +118,16 @@ static bool is_fault(const struct scenario_step *step)
     case LIKE_KEEP_HELD:
         return false;
     case LIKE_NETWORK:
-        return numbers[0] == 0; /* it is not reliable */
+        return !step->network.is_reliable;
     case LIKE_DRIFT:
+        return step->drift.per_1000 != 0;
     case LIKE_JUMP:
     case LIKE_SLOW_DISK:
+        return step->time.ms != 0;
     case LIKE_LATE:
-        return numbers[0] != 0 || numbers[1] != 0 || numbers[2] != 0;
+        return step->late_per_1000.requests != 0 ||
+               step->late_per_1000.replies != 0 ||
+               step->late_per_1000.copies != 0;
     default:
         return kind_is(step->kind, DISTURBS) && !takes_back(step);
     }

@@ -92,12 +92,11 @@ static void end_fault(struct cluster *c, int server, enum outage_how how)
 static void run_outage(struct cluster *c, void *argument)
 {
     const struct scenario_step *step = argument;
-    enum outage_how how = (enum outage_how)step->numbers[2];
+    enum outage_how how = step->outage.how;
     unsigned victims = 0;
     for (int group = 0; group < group_count(c); group++) {
-        if (step->numbers[0] >> group & 1) {
-            victims |=
-                find_victims(c, group, (enum outage_who)step->numbers[1]);
+        if (step->outage.groups >> group & 1) {
+            victims |= find_victims(c, group, step->outage.who);
         }
     }
 

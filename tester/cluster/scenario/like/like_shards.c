@@ -90,10 +90,10 @@ static void put_new_key(struct cluster *c, struct client *clerk, int shard,
 static void fill(struct cluster *c, struct client *clerk,
                  const struct scenario_step *step)
 {
-    for (int i = 0; i < step->numbers[2] && !play.is_halted; i++) {
+    for (int i = 0; i < step->fill.keys && !play.is_halted; i++) {
         bool is_helper = i > 0 && i <= step->count;
         struct client *writer = is_helper ? client_new(c, NULL) : clerk;
-        put_new_key(c, writer, step->numbers[1], (size_t)step->numbers[3]);
+        put_new_key(c, writer, step->shard, (size_t)step->fill.bytes);
         if (is_helper) {
             client_free(c, writer);
         }
@@ -118,7 +118,7 @@ static void write_and_read(struct cluster *c, struct client *clerk,
 static void keep_calling(struct cluster *c, struct client *clerk,
                          const struct scenario_step *step)
 {
-    struct made_key key = busy_key(c, step->numbers[1]);
+    struct made_key key = busy_key(c, step->shard);
     while (!play.is_halted) {
         (step->kind == LIKE_KEEP_WRITING ? write_and_read
                                          : client_read)(c, clerk, key.text);
@@ -133,8 +133,8 @@ static void keep_changing(struct cluster *c, struct client *controller,
                           const struct scenario_step *step)
 {
     struct client *writer = step->and_put ? client_new(c, NULL) : NULL;
-    int times = step->numbers[3] > 0 ? step->numbers[3] : 1;
-    uint32_t groups = (uint32_t)step->numbers[2];
+    int times = step->reshard.times > 0 ? step->reshard.times : 1;
+    uint32_t groups = step->reshard.groups;
     sim_ns period = (sim_ns)step->ms * SIM_MS;
 
     for (int i = 0; i < times && !play.is_halted; i++) {
@@ -144,7 +144,7 @@ static void keep_changing(struct cluster *c, struct client *controller,
             controller_recover(c, controller);
         }
         if (writer) {
-            put_new_key(c, writer, step->numbers[1], 0);
+            put_new_key(c, writer, step->shard, 0);
         }
 
         if (period > 0 && i + 1 < times) {
@@ -157,7 +157,7 @@ static void keep_changing(struct cluster *c, struct client *controller,
 
 void like_shards_call(struct cluster *c, const struct scenario_step *step)
 {
-    struct client *client = play.made->clients[step->numbers[0]];
+    struct client *client = play.made->clients[step->clerk];
     play.working++;
     if (kind_is(step->kind, RESHARDS)) {
         keep_changing(c, client, step);
@@ -188,7 +188,7 @@ void like_shards_begin(struct cluster *c, const struct scenario *scenario,
         int clerk = step->caller < 0 ? HOST_CLERK(step->caller)
                     : kind_is(step->kind, BY_CLERK) ||
                             step->kind == LIKE_REACH || step->kind == LIKE_WAIT
-                        ? step->numbers[0]
+                        ? step->clerk
                         : 0;
         enum role role = like_role(test, step->kind);
         roles[clerk] = role ? role : roles[clerk];
@@ -248,11 +248,10 @@ static void read_every_key(struct cluster *c, struct client *reader)
 
 /* A clerk may wait at a server without a majority (S6), so it reaches none. */
 static void move_without_minorities(struct cluster *c, struct client *reader,
-                                    const struct scenario_step *demand)
+                                    const struct scenario_step *step)
 {
-    struct scenario_step move = {LIKE_MOVE_SHARD,
-                                 .numbers = {0, demand->numbers[1]}};
-    unsigned away = like_lose_minorities(c, (enum minority)demand->numbers[0]);
+    struct scenario_step move = {LIKE_MOVE_SHARD, .shard = step->shard};
+    unsigned away = like_lose_minorities(c, step->demand.minority);
     client_connect(c, reader, SIDE_OF(~away));
 
     like_change(c, play.made->clients[0], &move, 0, play.has_rivals);

@@ -89,12 +89,12 @@ static bool role_suits(const struct scenario *scenario,
                        const struct scenario_step *step, struct text *wrong)
 {
     enum role role = like_role(test, step->kind);
-    int clerk = step->numbers[0];
+    int clerk = step->clerk;
     bool fits = !role || clerk > 0 || role == like_controller_role(test);
     for (const struct scenario_step *at = scenario->steps; role && at < step;
          at++) {
         enum role before = like_role(test, at->kind);
-        fits &= !before || at->numbers[0] != clerk || before == role;
+        fits &= !before || at->clerk != clerk || before == role;
     }
 
     if (!fits) {
@@ -113,12 +113,12 @@ static bool numbers_suit(const struct lab_test *test,
     int shards = role_info(test->service)->shards;
     if ((kind_is(kind, LOADS) || kind_is(kind, RESHARDS) ||
          kind == LIKE_DEMAND_MOVE) &&
-        step->numbers[1] >= shards) {
+        step->shard >= shards) {
         text_put(wrong, "the lab has shards 0 to %d", shards - 1);
         return false;
     }
     if (kind == LIKE_FILL &&
-        step->numbers[2] * step->numbers[3] > LIKE_FILL_BYTES_MAX) {
+        step->fill.keys * step->fill.bytes > LIKE_FILL_BYTES_MAX) {
         text_put(wrong, "\"keys\" times \"bytes\" may be at most %d",
                  LIKE_FILL_BYTES_MAX);
         return false;
@@ -128,8 +128,8 @@ static bool numbers_suit(const struct lab_test *test,
         return false;
     }
 
-    uint32_t groups = kind == LIKE_REGROUP      ? (uint32_t)step->numbers[2]
-                      : kind == LIKE_MOVE_SHARD ? 1U << step->numbers[2] & ~1U
+    uint32_t groups = kind == LIKE_REGROUP      ? step->reshard.groups
+                      : kind == LIKE_MOVE_SHARD ? 1U << step->group & ~1U
                                                 : 0;
     return has_groups(test, groups, wrong) &&
            (kind != LIKE_REASSIGN || owners_suit(test, step, wrong));
@@ -138,13 +138,13 @@ static bool numbers_suit(const struct lab_test *test,
 static bool outage_suits(const struct lab_test *test,
                          const struct scenario_step *step, struct text *wrong)
 {
-    if (test->service == ROLE_SHARDKV1 && (step->numbers[0] & 1) &&
-        step->numbers[2] == HOW_DOWN) {
+    if (test->service == ROLE_SHARDKV1 && (step->outage.groups & 1) &&
+        step->outage.how == HOW_DOWN) {
         text_put(wrong, "group 0 of shardkv1 saves nothing, so it may not be "
                         "\"down\"");
         return false;
     }
-    return has_groups(test, (uint32_t)step->numbers[0] & ~1U, wrong);
+    return has_groups(test, step->outage.groups & ~1U, wrong);
 }
 
 bool like_shards_suit(const struct scenario *scenario,

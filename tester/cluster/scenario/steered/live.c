@@ -72,9 +72,9 @@ static struct disturbance disturbance;
 struct disturbance step_disturbance(const struct scenario_step *step)
 {
     LAB_ASSERT(step->kind == DO_DISTURB || step->kind == DO_CALM);
-    return (struct disturbance){.servers = (unsigned)step->numbers[0],
-                                .faults = (unsigned)step->numbers[1],
-                                .per_1000 = (unsigned)step->numbers[2]};
+    return (struct disturbance){.servers = step->disturb.servers,
+                                .faults = step->disturb.faults,
+                                .per_1000 = (unsigned)step->disturb.per_1000};
 }
 
 /* Messages are lost only while all clocks run. A step such as "elect" relies on

@@ -37,7 +37,7 @@ int drawn_pause_ms(const struct scenario_step *load, uint64_t seed)
     LAB_ASSERT(load->kind == DO_LOAD && load->ms > 0);
 
     int choices = 1;
-    while (load->ms << choices <= load->numbers[0]) {
+    while (load->ms << choices <= load->load.most_ms) {
         choices++;
     }
     return load->ms << draw(seed, "pause", choices);

@@ -92,15 +92,15 @@ static bool read_unreachable(struct building *b, const char *text)
 
 static void add_load(struct building *b, int clerks)
 {
-    struct scenario_step load = {DO_LOAD, .ms = b->load.pause_ms,
+    struct scenario_step step = {DO_LOAD, .ms = b->load.pause_ms,
                                  .reads = b->scenario->voters != 0,
                                  .new_clerks = b->scenario->service && !clerks};
-    load.numbers[1] = clerks;
-    load.numbers[0] = b->load.most_ms > load.ms ? b->load.most_ms : 0;
+    step.load.clerks = clerks;
+    step.load.most_ms = b->load.most_ms > step.ms ? b->load.most_ms : 0;
 
     b->when = b->load.when;
-    if (load.ms > 0) {
-        building_add_fault(b, load);
+    if (step.ms > 0) {
+        building_add_fault(b, step);
     }
 }
 
@@ -154,7 +154,7 @@ bool scenario_from_options(const struct fault_options *options,
     add_load(&b, options->clerks);
     building_add_step(
         &b, b.end_ms,
-        (struct scenario_step){DO_DEMAND, .numbers = {DEMAND_PROGRESS}});
+        (struct scenario_step){DO_DEMAND, .demand.what = DEMAND_PROGRESS});
     LAB_ASSERT(scenario->count <= SCENARIO_STEPS_MAX);
     LAB_ASSERT(scenario->steps[scenario->count - 1].kind == DO_DEMAND);
     return true;

@@ -98,10 +98,10 @@ static void open_links(struct cluster *c, const struct scenario_step *step)
 static void delay_links(struct cluster *c, const struct scenario_step *step)
 {
     struct flow_delay delay = {.kind = FLOW_NO_DELAY};
-    if (step && step->numbers[1] > 0) {
-        delay =
-            (struct flow_delay){FLOW_UNIFORM, (sim_ns)step->numbers[0] * SIM_MS,
-                                (sim_ns)step->numbers[1] * SIM_MS};
+    if (step && step->delay.most_ms > 0) {
+        delay = (struct flow_delay){FLOW_UNIFORM,
+                                    (sim_ns)step->delay.least_ms * SIM_MS,
+                                    (sim_ns)step->delay.most_ms * SIM_MS};
     }
 
     for (int from = 0; from < server_count(c); from++) {

@@ -122,7 +122,7 @@ void steady_begin(struct cluster *c, const struct scenario_step *step,
     load.for_ms = (uint64_t)step->for_ms;
 
     if (c->lab->clients) {
-        int clerks = step->numbers[1] > 0 ? step->numbers[1] : CLERKS;
+        int clerks = step->load.clerks > 0 ? step->load.clerks : CLERKS;
         load.clerks = workload_new(c, clerks, KEYS);
         workload_start(c, load.clerks, 2 * load.pause_ms);
     } else if (may_wait) {

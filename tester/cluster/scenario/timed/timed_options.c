@@ -103,13 +103,13 @@ static bool read_who(struct building *b, const char *text, uint32_t *named)
 
 static bool read_drop(struct building *b, char *text, struct scenario_step step)
 {
-    if (!building_is_parsed(b, parse_share(text, &step.numbers[2]))) {
+    if (!building_is_parsed(b, parse_share(text, &step.disturb.per_1000))) {
         return false;
     }
 
-    step.numbers[0] = all_of(b->scenario);
-    step.numbers[1] = LOSE_REQUEST | LOSE_REPLY;
-    if (step.numbers[2] > 0) {
+    step.disturb.servers = all_of(b->scenario);
+    step.disturb.faults = LOSE_REQUEST | LOSE_REPLY;
+    if (step.disturb.per_1000 > 0) {
         building_add_fault(b, step);
     } else if (b->when.has_end) {
         return building_refuse(
@@ -133,8 +133,8 @@ static bool read_delay(struct building *b, char *text,
                                SCENARIO_DELAY_MS_MAX / 1000);
     }
 
-    step.numbers[0] = (int)delay.first_ms;
-    step.numbers[1] = (int)delay.last_ms;
+    step.delay.least_ms = (int)delay.first_ms;
+    step.delay.most_ms = (int)delay.last_ms;
     building_add_fault(b, step);
     return true;
 }

@@ -31,7 +31,8 @@ uint32_t alias_followers(int servers)
 
 bool alias_exists(int alias, int servers)
 {
-    return alias >= ALIAS_OLD_LEADER || (alias_followers(servers) >> alias & 1);
+    return alias >= ALIAS_OLD_LEADER ||
+           has_alias(alias_followers(servers), alias);
 }
 
 const char *alias_word(int alias)
@@ -96,5 +97,5 @@ uint32_t step_names(const struct scenario_step *step)
 uint32_t aliases_at(const struct scenario_step *step, const struct key *key)
 {
     bool has_aliases = kind_is(step->kind, ALIASED) && step->at_ns > 0;
-    return has_aliases ? names_at(step, key) & ~NUMBERED_SERVERS : 0;
+    return has_aliases ? aliases_in(names_at(step, key)) : 0;
 }

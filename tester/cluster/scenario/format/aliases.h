@@ -19,6 +19,28 @@ enum alias {
 
 #define NUMBERED_SERVERS ((UINT32_C(1) << ALIAS_FOLLOWER) - 1)
 
+/* The two parts of a set of names, which may have both. */
+static inline uint32_t numbered_in(uint32_t names)
+{
+    return names & NUMBERED_SERVERS;
+}
+
+static inline uint32_t aliases_in(uint32_t names)
+{
+    return names & ~NUMBERED_SERVERS;
+}
+
+static inline bool has_alias(uint32_t names, int alias)
+{
+    return (names >> alias & 1) != 0;
+}
+
+/* Is this value of a key "server" an alias? */
+static inline bool is_alias(int server)
+{
+    return server >= ALIAS_FOLLOWER;
+}
+
 /* The aliases of all followers in a cluster of this size, as a set. */
 uint32_t alias_followers(int servers);
 

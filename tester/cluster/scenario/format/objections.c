@@ -160,7 +160,7 @@ static bool has_earlier_leader(const struct scenario *scenario,
 {
     for (const struct scenario_step *at = scenario->steps; at < step; at++) {
         if (at->at_ns < step->at_ns && kind_is(at->kind, ALIASED) &&
-            (step_names(at) >> ALIAS_LEADER & 1)) {
+            has_alias(step_names(at), ALIAS_LEADER)) {
             return true;
         }
     }
@@ -231,7 +231,8 @@ static const char *timed_objection(const struct scenario *scenario,
     if (step->reads && scenario->voters == 0) {
         return "\"reads\" needs \"voters\": add them beside \"servers\"";
     }
-    if (kind_is(kind, ALIASED) && (step_names(step) >> ALIAS_OLD_LEADER & 1) &&
+    if (kind_is(kind, ALIASED) &&
+        has_alias(step_names(step), ALIAS_OLD_LEADER) &&
         !has_earlier_leader(scenario, step)) {
         return "\"old-leader\" needs a step at an earlier time that names the "
                "leader";

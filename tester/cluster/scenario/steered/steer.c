@@ -112,30 +112,57 @@ void forget_followers(int leader)
     reigns[leader].followers = 0;
 }
 
+/* The flows between a leader and one follower. */
+static const struct link_flow {
+    bool to_leader;
+    enum flow_kind kind;
+} link_flows[] = {
+    {.to_leader = false, .kind = FLOW_REQUESTS},
+    {.to_leader = true, .kind = FLOW_REQUESTS},
+    {.to_leader = false, .kind = FLOW_REPLIES},
+    {.to_leader = true, .kind = FLOW_REPLIES},
+};
+enum { LINK_FLOWS = sizeof(link_flows) / sizeof(link_flows[0]) };
+
+static void save_link(struct cluster *c, int leader, int follower,
+                      enum flow_fate fates[LINK_FLOWS])
+{
+    for (int i = 0; i < LINK_FLOWS; i++) {
+        struct link_flow flow = link_flows[i];
+        fates[i] = flow_get(c->lab->net, flow.to_leader ? follower : leader,
+                            flow.to_leader ? leader : follower, flow.kind);
+    }
+}
+
+static void restore_link(struct cluster *c, int leader, int follower,
+                         const enum flow_fate fates[LINK_FLOWS])
+{
+    for (int i = 0; i < LINK_FLOWS; i++) {
+        struct link_flow flow = link_flows[i];
+        set_flow(c, flow.to_leader ? follower : leader,
+                 flow.to_leader ? leader : follower, flow.kind, fates[i]);
+    }
+}
+
 /* Let the start of its term last longer, so that a leader with check-quorum
  * stays in office. The flows are as before when it is asked again. */
 static void wait_for_leader(struct cluster *c, int leader, uint64_t ms)
 {
     struct reign reign = reigns[leader];
-    enum flow_fate fates[32][4];
+    enum flow_fate fates[32][LINK_FLOWS];
     unsigned opened = 0;
     for (int i = 0; i < c->lab->count; i++) {
         if (is_in(reign.followers, i) && state_of(c, i).term == reign.term &&
             state_of(c, leader).term == reign.term) {
             opened |= SERVER(i);
-            for (int k = 0; k < 4; k++) {
-                fates[i][k] = flow_get(c->lab->net, k & 1 ? i : leader,
-                                       k & 1 ? leader : i,
-                                       k & 2 ? FLOW_REPLIES : FLOW_REQUESTS);
-            }
+            save_link(c, leader, i, fates[i]);
         }
     }
     set_links(c, leader, opened, FLOW_PASS);
     run_alone(c, leader, ms);
     for (int i = 0; i < c->lab->count; i++) {
-        for (int k = 0; is_in(opened, i) && k < 4; k++) {
-            set_flow(c, k & 1 ? i : leader, k & 1 ? leader : i,
-                     k & 2 ? FLOW_REPLIES : FLOW_REQUESTS, fates[i][k]);
+        if (is_in(opened, i)) {
+            restore_link(c, leader, i, fates[i]);
         }
     }
 }

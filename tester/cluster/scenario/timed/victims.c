@@ -29,7 +29,7 @@ bool calls_may_wait(const struct scenario *scenario)
     for (size_t i = 0; i < scenario->count; i++) {
         const struct scenario_step *step = &scenario->steps[i];
         if (step->kind == DO_STALL &&
-            (expects || step->for_ms > 0 || step->server >= ALIAS_FOLLOWER)) {
+            (expects || step->for_ms > 0 || is_alias(step->server))) {
             return true;
         }
     }
@@ -53,10 +53,10 @@ void victims_begin(struct cluster *c, const struct scenario *scenario)
         uint32_t names = kind_is(step->kind, ALIASED) ? step_names(step) : 0;
         named |= names;
         victims.numbered |=
-            kind_is(step->kind, RESERVES) ? names & NUMBERED_SERVERS : 0;
+            kind_is(step->kind, RESERVES) ? numbered_in(names) : 0;
     }
 
-    victims.polls = (named & ~NUMBERED_SERVERS) && calls_may_wait(scenario);
+    victims.polls = aliases_in(named) && calls_may_wait(scenario);
     for (int i = 0; victims.polls && i < server_count(c); i++) {
         detach(spawn(c, poll_state, lab_server(c->lab, i)));
     }
@@ -121,26 +121,27 @@ static bool bind_aliases(struct cluster *c, uint32_t named, int64_t at_ns)
     if (at_ns > victims.leader_at_ns) {
         server[ALIAS_OLD_LEADER] = server[ALIAS_LEADER];
     }
-    if (is_in(named, ALIAS_LEADER)) {
+    if (has_alias(named, ALIAS_LEADER)) {
         server[ALIAS_LEADER] = leader;
         victims.leader_at_ns = at_ns;
     }
 
     for (int alias = ALIAS_FOLLOWER; alias < ALIAS_OLD_LEADER; alias++) {
-        if (is_in(named, alias) && (server[alias] & ~leader) == 0) {
+        if (has_alias(named, alias) && (server[alias] & ~leader) == 0) {
             server[alias] = choose_follower(c, leader);
         }
     }
 
-    return (!is_in(named, ALIAS_LEADER) || leader != 0) &&
-           (!is_in(named, ALIAS_OLD_LEADER) || server[ALIAS_OLD_LEADER] != 0);
+    return (!has_alias(named, ALIAS_LEADER) || leader != 0) &&
+           (!has_alias(named, ALIAS_OLD_LEADER) ||
+            server[ALIAS_OLD_LEADER] != 0);
 }
 
 static uint32_t servers_of(uint32_t named)
 {
-    uint32_t servers = named & NUMBERED_SERVERS;
+    uint32_t servers = numbered_in(named);
     for (int alias = ALIAS_FOLLOWER; alias < ALIASES_END; alias++) {
-        servers |= is_in(named, alias) ? victims.server[alias] : 0;
+        servers |= has_alias(named, alias) ? victims.server[alias] : 0;
     }
     return servers;
 }
@@ -148,7 +149,7 @@ static uint32_t servers_of(uint32_t named)
 static uint32_t end_of_links(struct cluster *c, uint32_t end, uint32_t other)
 {
     uint32_t others = all_servers(c) & ~servers_of(other);
-    return servers_of(end) | (is_in(end, ALIAS_OTHERS) ? others : 0);
+    return servers_of(end) | (has_alias(end, ALIAS_OTHERS) ? others : 0);
 }
 
 static void replace_aliases(struct scenario_step *step, const struct key *key)
@@ -172,7 +173,7 @@ bool victims_find(struct cluster *c, struct scenario_step *step)
         return true;
     }
     uint32_t named = step_names(step);
-    if ((named & ~NUMBERED_SERVERS) && !bind_aliases(c, named, step->at_ns)) {
+    if (aliases_in(named) && !bind_aliases(c, named, step->at_ns)) {
         return false;
     }
 

@@ -71,7 +71,7 @@ static const struct scenario *find_scenario(const char *name)
         complain("%s is not a scenario; 'raftlab shrink' makes one from a "
                  "failure of that test",
                  name);
-    } else if (scenario->like) {
+    } else if (scenario->form == SCENARIO_LIKE) {
         complain("%s is like a test, and the playground has only Raft's steps; "
                  "use 'raftlab run'",
                  name);

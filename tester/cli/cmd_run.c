@@ -57,7 +57,7 @@ static int run_file(const struct options *given)
         options.seeds = needed;
     }
 
-    options.timeline = test->scenario->steps[0].at_ns > 0 &&
+    options.timeline = test->scenario->form == SCENARIO_TIMED &&
                        (scenario_has(test->scenario, DO_LOAD) ||
                         scenario_has(test->scenario, DO_DEMAND)) &&
                        !options.log_topics;

@@ -40,9 +40,7 @@ void timers_write(struct runner_job job, struct runner_options limits, FILE *to)
     int ms[SCENARIO_SERVERS_MAX];
     const struct scenario *scenario = job.test->scenario;
     /* Clocks stand still only between steps that have no groups or times. */
-    FILE *answer = scenario->groups == 0 && scenario->steps[0].at_ns == 0
-                       ? tmpfile()
-                       : NULL;
+    FILE *answer = scenario->form == SCENARIO_STEERED ? tmpfile() : NULL;
     if (!answer) {
         return;
     }

@@ -146,7 +146,7 @@ static void open_and_play(const struct options *options, const char *cache,
         complain("%s", error);
         return;
     }
-    if (scenario.like) {
+    if (scenario.form == SCENARIO_LIKE) {
         complain("the playground has only Raft's steps; use 'raftlab run'");
         scenario_release(&scenario);
         return;

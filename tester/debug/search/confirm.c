@@ -7,7 +7,8 @@
 struct scenario finding_scenario(const struct finding *finding,
                                  const struct lab_run *run)
 {
-    return (struct scenario){.title = "search",
+    return (struct scenario){.form = SCENARIO_STEERED,
+                             .title = "search",
                              .servers = finding->servers,
                              .voters = finding->voters,
                              .seed = run->seed,

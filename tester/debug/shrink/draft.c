@@ -59,7 +59,7 @@ static bool take_steps(struct shrink_plan *plan, const struct scenario *read)
 {
     struct scenario *head = &plan->head;
     if (read->servers != head->servers || read->voters != head->voters ||
-        read->groups > 0 || read->clerks > 0 || read->steps[0].at_ns > 0) {
+        read->form != SCENARIO_STEERED || read->clerks > 0) {
         return false;
     }
     head->network = read->network;

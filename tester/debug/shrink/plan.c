@@ -48,7 +48,8 @@ bool plan_is_valid(struct shrink_plan *plan)
     bool valid = strlen(text) < SCENARIO_BYTES_MAX - TITLE_ROOM &&
                  scenario_parse("plan", bytes_of_text(text), &read, error);
     if (valid) {
-        valid = !read.like || like_bind(&read, plan->head.test, "plan", error);
+        valid = read.form != SCENARIO_LIKE ||
+                like_bind(&read, plan->head.test, "plan", error);
         scenario_release(&read);
     }
     free(text);
@@ -73,7 +74,8 @@ static void play_leniently(struct cluster *c)
 static struct lab_test test_of(void *state, struct lab_run *run)
 {
     struct shrink_plan *plan = state;
-    const char *name = plan->head.like ? "the scenario" : plan->head.title;
+    const char *name =
+        plan->head.form == SCENARIO_LIKE ? "the scenario" : plan->head.title;
     struct lab_test test =
         scenario_as_test(name, "shrunk", plan_scenario(plan));
     if (plan->lenient) {

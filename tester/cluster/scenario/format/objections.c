@@ -7,6 +7,11 @@
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/scenario/format/aliases.h"
 
+static bool is_timed(const struct scenario *scenario)
+{
+    return scenario->form == SCENARIO_TIMED;
+}
+
 /* ---- Groups and members --------------------------------------------------*/
 
 /* The groups that have joined before this step, a bit for each. */
@@ -44,8 +49,8 @@ static const char *groups_objection(const struct scenario *scenario,
         return "leave out \"clerks\": with \"groups\" each call has its own";
     }
     unsigned joined = members(scenario, step), group = 1U << step->group;
-    if (step->at_ns > 0 || !(kind_is(kind, WITH_GROUPS) || kind == DO_CRASH ||
-                             kind == DO_RESTART)) {
+    if (is_timed(scenario) || !(kind_is(kind, WITH_GROUPS) ||
+                                kind == DO_CRASH || kind == DO_RESTART)) {
         return "with \"groups\" the steps are join, leave, move, write, read, "
                "isolate, heal, crash and restart, without \"at_ns\"";
     }
@@ -132,7 +137,7 @@ static const char *fault_objection(const struct scenario *scenario,
         return "this step needs a Raft or clerks: choose another \"service\"";
     }
 
-    if ((step->leader || step->for_ms > 0) && step->at_ns == 0) {
+    if ((step->leader || step->for_ms > 0) && !is_timed(scenario)) {
         return "\"leader\" and \"for_ms\" need \"at_ns\": add it, or leave "
                "them out";
     }
@@ -182,13 +187,13 @@ static const char *expect_objection(const struct scenario *scenario,
     }
 
     if (step->what == EXPECT_ANSWERS) {
-        if (step->at_ns == 0 || step->with != 0 ||
+        if (!is_timed(scenario) || step->with != 0 ||
             !has_clerks(scenario, step) || scenario->service == SERVICE_RSM) {
             return "this demand needs \"at_ns\" and a \"service\" with clerks, "
                    "and has no \"servers\"";
         }
     } else if ((step->with != 0 || step->for_ms > 0) &&
-               (step->at_ns == 0 || step->what != EXPECT_COMMIT)) {
+               (!is_timed(scenario) || step->what != EXPECT_COMMIT)) {
         return "leave out \"servers\" and \"for_ms\": they go with \"a "
                "commit\" "
                "and \"at_ns\"";
@@ -203,12 +208,12 @@ static const char *timed_objection(const struct scenario *scenario,
 {
     enum scenario_kind kind = step->kind;
     if (scenario->draw_snapshots &&
-        (step->at_ns == 0 || scenario->no_snapshots ||
+        (!is_timed(scenario) || scenario->no_snapshots ||
          scenario->snapshot_every > 0 || scenario->max_raft_state > 0)) {
         return "leave out \"draw_snapshots\": it needs \"at_ns\", and no other "
                "key about snapshots";
     }
-    if (step->at_ns == 0) {
+    if (!is_timed(scenario)) {
         return scenario->unreachable
                    ? "leave out \"unreachable\": it needs \"at_ns\""
                    : NULL;
@@ -260,7 +265,7 @@ static const char *service_objection(const struct scenario *scenario,
 {
     bool rafts = false;
     for (const struct scenario_step *at = scenario->steps; at <= step; at++) {
-        bool only_watches = at->kind == DO_EXPECT && at->at_ns > 0;
+        bool only_watches = at->kind == DO_EXPECT && is_timed(scenario);
         rafts |= (kind_is(at->kind, BARE_RAFT) && !only_watches) ||
                  (at->kind == DO_CATCH_UP && (at->command[0] || at->ms > 0));
     }
@@ -308,10 +313,10 @@ const char *step_objection(const struct scenario *scenario,
     if (step->silent && step->ms > 0) {
         return "leave out \"ms\": a silent leader does not run in this step";
     }
-    if (step->at_ns > 0 && step->kind == DO_CHANGE && step->ms > 0) {
+    if (is_timed(scenario) && step->kind == DO_CHANGE && step->ms > 0) {
         return "leave out \"ms\": with \"at_ns\" a change takes no time";
     }
-    if (step->at_ns > 0 && step->kind == DO_SUBMIT &&
+    if (is_timed(scenario) && step->kind == DO_SUBMIT &&
         (step->ms > 0 || step->count > 0 || step->bytes)) {
         return "leave out \"ms\", \"count\" and \"bytes\": with \"at_ns\" a "
                "step submits one command, and takes no time";
@@ -322,7 +327,7 @@ const char *step_objection(const struct scenario *scenario,
     if (step->kind == DO_LINKS && (!step->senders || !step->receivers)) {
         return "\"from\" and \"to\" must each name at least one server";
     }
-    if (scenario->watch_silences && (step->at_ns > 0 || scenario->groups)) {
+    if (scenario->watch_silences && scenario->form != SCENARIO_STEERED) {
         return "leave out \"watch_silences\": it cannot go with \"at_ns\" or "
                "\"groups\"";
     }

@@ -38,20 +38,24 @@ static bool check_time(const struct reader *reader, const struct place *place)
     const struct scenario_step *first = reader->scenario->steps;
     const struct scenario_step *step = reader->step;
     struct place at = {.in = place, .key = "at_ns"};
+    if (!reads_form(reader, SCENARIO_TIMED)) {
+        return true;
+    }
+
     if (step > first && step->at_ns < step[-1].at_ns) {
         return refuse(reader, &at, "must not be before the step above");
     }
-    if (step->at_ns > 0 && step->may_refuse) {
+    if (step->may_refuse) {
         return refuse(reader, place,
                       "leave out \"may_refuse\": no step with \"at_ns\" can be "
                       "refused");
     }
-    if (step->at_ns > 0 && (step->reach | step->hold) != 0) {
+    if ((step->reach | step->hold) != 0) {
         return refuse(reader, place,
                       "leave out \"reach\" and \"hold\": with \"at_ns\" all "
                       "servers are connected until they are cut off");
     }
-    if (step->at_ns > 0 && step->late != 0) {
+    if (step->late != 0) {
         return refuse(reader, place,
                       "leave out \"late\": with \"at_ns\" no answer is held");
     }
@@ -64,7 +68,7 @@ static bool check_step(const struct reader *reader, const struct place *place)
     const struct scenario_step *step = reader->step;
     struct place command = {.in = place, .key = "command"};
     struct place with = {.in = place, .key = "with"};
-    if (reader->is_like) {
+    if (reads_form(reader, SCENARIO_LIKE)) {
         const char *wrong = like_objection(reader->scenario, step);
         return !wrong || refuse(reader, place, "%s", wrong);
     }
@@ -92,8 +96,9 @@ static bool read_kind(const struct reader *reader, const struct place *place,
                       const json_t *from, int *kind)
 {
     struct place key = {.in = place, .key = "do"};
-    int first = reader->is_like ? SCENARIO_KINDS : 0;
-    int end = reader->is_like ? ALL_SCENARIO_KINDS : SCENARIO_KINDS;
+    bool is_like = reads_form(reader, SCENARIO_LIKE);
+    int first = is_like ? SCENARIO_KINDS : 0;
+    int end = is_like ? ALL_SCENARIO_KINDS : SCENARIO_KINDS;
     if (!json_is_object(from)) {
         return refuse(reader, place, "must be an object: { ... }");
     }
@@ -133,11 +138,10 @@ static bool refuse_untimed(const struct reader *reader,
 static bool check_form(const struct reader *reader, const struct place *place,
                        const json_t *from)
 {
-    const struct scenario_step *step = reader->step,
-                               *first = reader->scenario->steps;
-    bool is_later = step > first;
-    bool wants_time = is_later ? first->at_ns > 0 : reader->is_timed;
-    if (reader->is_like) {
+    const struct scenario_step *step = reader->step;
+    bool wants_time = reads_form(reader, SCENARIO_TIMED);
+    bool has_time = json_object_get(from, "at_ns") != NULL;
+    if (reads_form(reader, SCENARIO_LIKE)) {
         return true;
     }
 
@@ -151,10 +155,10 @@ static bool check_form(const struct reader *reader, const struct place *place,
                           : "'raftlab help steps' lists the steps of a timed "
                             "scenario");
     }
-    if (wants_time && !reader->is_timed) {
+    if (wants_time && !has_time) {
         return refuse_untimed(reader, place, from);
     }
-    return wants_time || !reader->is_timed ||
+    return wants_time || !has_time ||
            refuse(reader, place,
                   "either all steps have \"at_ns\", or none; leave it out "
                   "here, or give the steps above their times");
@@ -181,7 +185,6 @@ static bool read_steps(struct reader *reader, const struct place *place,
             return false;
         }
         step->kind = (enum scenario_kind)kind;
-        reader->is_timed = json_object_get(object, "at_ns") != NULL;
         if (!check_form(reader, &element, object)) {
             return false;
         }
@@ -245,6 +248,7 @@ static bool read_keys(struct reader *reader, const struct place *place,
     if (!check_keys(reader, place, from, keys)) {
         return false;
     }
+    bool is_like = reads_form(reader, SCENARIO_LIKE);
     for (const struct key *key = keys; key->name; key++) {
         bool by_alias = key->alias && json_object_get(from, key->alias);
         struct place inner = {.in = place,
@@ -252,9 +256,9 @@ static bool read_keys(struct reader *reader, const struct place *place,
         json_t *value = json_object_get(from, inner.key);
         /* The test supplies a title and the servers. */
         bool is_supplied =
-            reader->is_like && (key->type == KEY_TEXT || key->type == KEY_SIZE);
+            is_like && (key->type == KEY_TEXT || key->type == KEY_SIZE);
         const char *misplaced = value && keys == file_keys
-                                    ? key_objection(key->name, reader->is_like)
+                                    ? key_objection(key->name, is_like)
                                     : NULL;
         if (misplaced) {
             return refuse(reader, &inner, "%s", misplaced);
@@ -305,6 +309,22 @@ static void refuse_json(const char *name, const json_error_t *json, char *error)
              json->line > 0 ? json->line : 1, what, hint);
 }
 
+/* The form says which keys and values are allowed, so it is found before any is
+ * checked. check_form() holds the later steps to the first one. */
+static enum scenario_form form_of(const json_t *root)
+{
+    const json_t *first = json_array_get(json_object_get(root, "steps"), 0);
+
+    if (json_object_get(root, "like")) {
+        return SCENARIO_LIKE;
+    }
+    if (json_object_get(first, "at_ns")) {
+        return SCENARIO_TIMED;
+    }
+    return json_object_get(root, "groups") ? SCENARIO_SHARDED
+                                           : SCENARIO_STEERED;
+}
+
 bool scenario_parse(const char *name, struct bytes text,
                     struct scenario *scenario, char error[SCENARIO_ERROR_BYTES])
 {
@@ -323,12 +343,9 @@ bool scenario_parse(const char *name, struct bytes text,
         for (size_t i = 0; i < text.size; i++) {
             copy[i] = copy[i] == '\0' ? ' ' : copy[i];
         }
-        struct reader reader = {.name = name,
-                                .text = copy,
-                                .error = error,
-                                .scenario = scenario,
-                                .is_like =
-                                    json_object_get(root, "like") != NULL};
+        struct reader reader = {
+            .name = name, .text = copy, .error = error, .scenario = scenario};
+        scenario->form = form_of(root);
         if (read_keys(&reader, NULL, root, file_keys, scenario)) {
             error[0] = '\0';
         }

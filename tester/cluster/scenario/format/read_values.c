@@ -57,11 +57,12 @@ static bool read_server(const struct reader *reader, const struct place *place,
     int last =
         (scenario->servers ? scenario_servers(scenario) : LIKE_SERVERS_MAX) - 1;
     json_int_t number = json_integer_value(from);
-    if (json_is_string(from) && reader->is_timed &&
+    bool is_timed = reads_form(reader, SCENARIO_TIMED);
+    if (json_is_string(from) && reader->step && is_timed &&
         kind_is(reader->step->kind, ALIASED)) {
         return read_alias(reader, place, from, to);
     }
-    if (json_is_string(from) && reader->step && !reader->is_timed &&
+    if (json_is_string(from) && reader->step && !is_timed &&
         alias_of(json_string_value(from), json_string_length(from)) >= 0) {
         return refuse(reader, place,
                       "without \"at_ns\" a server is a number; for a word, %s",
@@ -87,8 +88,8 @@ static bool read_server(const struct reader *reader, const struct place *place,
 static bool read_clerk(const struct reader *reader, const struct place *place,
                        const json_t *from, int *to)
 {
-    int clerks =
-        reader->is_timed ? SCENARIO_CLERKS_MAX : reader->scenario->clerks;
+    int clerks = reads_form(reader, SCENARIO_TIMED) ? SCENARIO_CLERKS_MAX
+                                                    : reader->scenario->clerks;
     return clerks > 0
                ? read_count(reader, place, from, 0, clerks - 1, to)
                : refuse(reader, place, "add \"clerks\": 2 beside \"servers\"");
@@ -410,9 +411,11 @@ bool read_value(const struct reader *reader, const struct place *place,
     case KEY_FORMAT:
         return read_format(reader, place, from);
     case KEY_SIZE:
-        return read_count(
-            reader, place, from, 1,
-            reader->is_like ? LIKE_SERVERS_MAX : SCENARIO_SERVERS_MAX, to);
+        return read_count(reader, place, from, 1,
+                          reads_form(reader, SCENARIO_LIKE)
+                              ? LIKE_SERVERS_MAX
+                              : SCENARIO_SERVERS_MAX,
+                          to);
     case KEY_GROUPS:
         return read_count(
             reader, place, from, 1,

@@ -28,9 +28,13 @@ struct reader {
     char *error;
     struct scenario *scenario;        /* as far as it is known */
     const struct scenario_step *step; /* that is being read */
-    bool is_like;
-    bool is_timed; /* the step has the key at_ns */
 };
+
+static inline bool reads_form(const struct reader *reader,
+                              enum scenario_form form)
+{
+    return reader->scenario->form == form;
+}
 
 /* Return false. */
 bool reader_refuse(const struct reader *reader, const struct place *place,

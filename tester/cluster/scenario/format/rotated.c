@@ -68,7 +68,7 @@ static struct scenario rotated_scenario(const struct lab_test *test,
                                         uint64_t seed)
 {
     struct scenario is = *test->scenario;
-    LAB_ASSERT(is.groups == 0 && is.steps[0].at_ns == 0);
+    LAB_ASSERT(is.form == SCENARIO_STEERED);
     is.title = rotated_text(test, seed, is.title);
     is.voters = rotated_servers(test, seed, is.voters);
 

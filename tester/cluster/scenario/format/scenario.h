@@ -349,8 +349,18 @@ extern const char *const policy_words[POLICY_WORDS];
 
 struct lab_test;
 
+/* What kind of scenario it is, and thus who plays it. It is in no file:
+ * scenario_parse() derives it, and whoever builds a scenario sets it. */
+enum scenario_form {
+    SCENARIO_STEERED, /* each step waits for the one before */
+    SCENARIO_SHARDED, /* likewise, with "groups" */
+    SCENARIO_TIMED,   /* all steps have "at_ns" */
+    SCENARIO_LIKE,    /* it names a test, and has the steps of like_steps.def */
+};
+
 /* A text may be NULL, a number 0: the file says nothing about it. */
 struct scenario {
+    enum scenario_form form;
     char *title;
     char *like,
         *lab; /* the test whose servers and rules it uses, and its lab */

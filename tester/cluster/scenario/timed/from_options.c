@@ -134,6 +134,7 @@ bool scenario_from_options(const struct fault_options *options,
                          .leader_ms = INT64_MAX,
                          .old_leader_ms = INT64_MAX};
     *scenario = (struct scenario){
+        .form = SCENARIO_TIMED,
         .title = text_of("a run with --servers %d", servers),
         .servers = servers,
         .voters = lab == FOR_FULLRAFT ? (1U << servers) - 1 : 0,

@@ -64,7 +64,8 @@ static void hasten(struct call *losses, size_t count, int64_t merged,
 {
     struct step_facts facts = step_facts_of(-1, event->step.args);
     for (size_t i = 0; i < count; i++) {
-        if (losses[i].kind->kind == STEP_STRIKE && facts.args[0]-- == merged) {
+        if (losses[i].kind->kind == STEP_PINNED_FAULT &&
+            facts.args[0]-- == merged) {
             losses[i].args[5] = facts.args[1];
         }
     }

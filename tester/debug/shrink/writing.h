@@ -2,7 +2,7 @@
  * Layer: tester/debug/shrink, internal. Nothing blocks or shares state.
  *
  * Until the end, at_ns holds the time of each step, and `line` the number of
- * its call, trap or strike. What no scenario can express sets is_lost. */
+ * its call, trap or pinned fault. What no scenario can express sets is_lost. */
 #ifndef TESTER_DEBUG_SHRINK_WRITING_H
 #define TESTER_DEBUG_SHRINK_WRITING_H
 
@@ -11,7 +11,7 @@
 #include "tester/debug/shrink/transcribe.h"
 #include "tester/debug/view/map.h"
 
-enum { FIRST_TRAP = -1, FIRST_STRIKE = FIRST_TRAP - TRAPS_MAX };
+enum { FIRST_TRAP = -1, FIRST_PINNED_FAULT = FIRST_TRAP - TRAPS_MAX };
 
 struct clerk {
     bool has_number, is_made;
@@ -51,7 +51,7 @@ int writing_clerk_number(struct writing *w, int64_t on_tape);
 /* A delay in whole milliseconds, within the range that a step allows. */
 int writing_late_ms(sim_ns delay);
 
-/* Give the rule of a trap or strike its delay, once that is known. */
+/* Give the rule of a trap or pinned fault its delay, once that is known. */
 void writing_correct_delay(struct writing *w, int64_t line, sim_ns delay);
 
 /* End the rules for every message of a kind, whose for_ms is 0 until then. */

@@ -364,7 +364,7 @@ static void read_fault(struct reader *in, const struct event *event)
                                         event->step.args[1].value}});
     }
     /* In a scenario, a delay belongs to the step "run", which is told. */
-    in->only_strikes |= type->kind == STEP_STRIKE_ONLY;
+    in->only_strikes |= type->kind == STEP_ONLY_PINNED_FAULTS;
     /* A rate in thousandths is a drift, and so a fault rather than steering. */
     bool drifts =
         type->kind == STEP_SET_CLOCK && event->step.args[1].value == 1000;

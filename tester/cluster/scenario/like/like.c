@@ -378,7 +378,7 @@ static void play_test(struct cluster *c)
         test_use_rounds_by_kind(c);
     }
     if (scenario->count > 1) {
-        strike_only(c);
+        only_pinned_faults(c);
     }
     for (size_t i = 1; i < scenario->count; i++) {
         at += (sim_ns)scenario->steps[i].after_ms * SIM_MS;

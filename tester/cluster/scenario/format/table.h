@@ -47,7 +47,7 @@ enum key_type {
     KEY_BYTES,     /* struct bytes, owned: text, or 0x and hexadecimal digits */
     KEY_NUMBERS,   /* struct bytes, owned: "1 2" for [1, 2] */
     KEY_ORDER,     /* struct bytes, owned: servers, a byte for each */
-    KEY_FAULTS,    /* int: enum message_fault */
+    KEY_FAULTS,    /* uint32_t: as in struct disturbance */
     KEY_NETWORK,   /* int: is it reliable? */
     KEY_SWITCH,    /* int: is it on? */
     KEY_DEMAND,    /* enum demand */

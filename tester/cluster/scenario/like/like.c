@@ -210,27 +210,42 @@ static int host_of(struct cluster *c, const struct scenario_step *step)
                                 : client_number(clerk_of(c, number)));
 }
 
+static struct fault_set faults_of_rule(const struct scenario_step *step,
+                                       bool is_any_method)
+{
+    switch (step->kind) {
+    case LIKE_LOSE:
+        return (struct fault_set){.disturbed =
+                                      step->reply ? LOSE_REPLY : LOSE_REQUEST};
+    case LIKE_ORPHAN:
+        return (struct fault_set){.disturbed = ORPHAN_REQUEST};
+    case LIKE_REPEAT:
+        return (struct fault_set){REPEAT_REQUEST, LATE_COPY};
+    default:
+        if (!step->reply) {
+            return (struct fault_set){DELAY_REQUEST, LATE_REQUEST};
+        }
+        return (struct fault_set){
+            DELAY_REPLY | (is_any_method ? 0 : DELAY_TESTER), LATE_REPLY};
+    }
+}
+
 static void arm(struct cluster *c, const struct scenario_step *step, sim_ns at)
 {
     const char *method = step->every ? step->every : step->next;
     bool is_any = strcmp(method, ANY_METHOD) == 0;
-    unsigned faults =
-        step->kind == LIKE_LOSE     ? step->reply ? LOSE_REPLY : LOSE_REQUEST
-        : step->kind == LIKE_ORPHAN ? ORPHAN_REQUEST
-        : step->kind == LIKE_REPEAT ? REPEAT_REQUEST | LATE_COPY | TO_ANY_LIFE
-        : step->reply ? DELAY_REPLY | LATE_REPLY | (is_any ? 0 : DELAY_TESTER)
-                      : DELAY_REQUEST | LATE_REQUEST;
-    add_rule(c,
-             (struct message_rule){
-                 .from = host_of(c, step),
-                 .to = step->callee - HOST_SERVER(0),
-                 .faults = faults | (step->survives_restart ? TO_ANY_LIFE : 0),
-                 .name = is_any ? 0 : rule_name(method),
-                 .earliest = at,
-                 .span = (sim_ns)step->for_ms * SIM_MS,
-                 .delay = (sim_ns)step->ms * SIM_MS,
-                 .spared = step->nth > 0 ? step->nth - 1 : 0,
-             });
+    add_rule(c, (struct message_rule){
+                    .from = host_of(c, step),
+                    .to = step->callee - HOST_SERVER(0),
+                    .faults = faults_of_rule(step, is_any),
+                    .name = is_any ? 0 : rule_name(method),
+                    .earliest = at,
+                    .span = (sim_ns)step->for_ms * SIM_MS,
+                    .delay = (sim_ns)step->ms * SIM_MS,
+                    .spared = step->nth > 0 ? step->nth - 1 : 0,
+                    .survives_restart =
+                        step->survives_restart || step->kind == LIKE_REPEAT,
+                });
 }
 
 static void start_in_order(struct cluster *c, struct bytes order)

@@ -1,6 +1,5 @@
 /* kinds.h - the kinds of steps that a search tries, as words.
- * Layer: tester/cluster/scenario/format. For the command line and for rubrics.
- */
+ * Layer: tester/cluster/scenario/format. For options and rubrics. */
 #ifndef TESTER_CLUSTER_SCENARIO_FORMAT_KINDS_H
 #define TESTER_CLUSTER_SCENARIO_FORMAT_KINDS_H
 

@@ -263,6 +263,35 @@ START_TEST(settings_that_steps_need_are_named)
 }
 END_TEST
 
+static const struct {
+    const char *keys;
+    enum scenario_form form;
+} forms[] = {
+    {"\"steps\": [{\"do\": \"crash\", \"server\": 0}]", SCENARIO_STEERED},
+    {"\"groups\": 2, \"steps\": [{\"do\": \"join\", \"group\": 1}]",
+     SCENARIO_SHARDED},
+    {"\"steps\": [{\"do\": \"crash\", \"server\": 0, \"at_ns\": 1}]",
+     SCENARIO_TIMED},
+    {"\"like\": \"T\", \"steps\": [{\"do\": \"crash\", \"server\": 0}]",
+     SCENARIO_LIKE},
+};
+
+START_TEST(the_reader_derives_the_form)
+{
+    char text[256], error[SCENARIO_ERROR_BYTES];
+    struct scenario scenario;
+    snprintf(text, sizeof(text),
+             "{\"format\": \"raftlab-scenario/1\", \"title\": \"t\", "
+             "\"servers\": 3, %s}",
+             forms[_i].keys);
+
+    ck_assert_msg(scenario_parse("f", bytes_of_text(text), &scenario, error),
+                  "%s", error);
+    ck_assert_int_eq(scenario.form, forms[_i].form);
+    scenario_release(&scenario);
+}
+END_TEST
+
 SUITE(tester_scenario)
 {
     Suite *suite = suite_create("tester_scenario");
@@ -271,6 +300,8 @@ SUITE(tester_scenario)
                         sizeof(wrong) / sizeof(wrong[0]));
     tcase_add_test(cases, a_file_that_is_not_there_has_a_reason);
     tcase_add_test(cases, settings_that_steps_need_are_named);
+    tcase_add_loop_test(cases, the_reader_derives_the_form, 0,
+                        sizeof(forms) / sizeof(forms[0]));
     tcase_add_loop_test(cases, what_is_written_reads_back, 0, 3);
     tcase_add_loop_test(cases, a_step_is_a_sentence, 0,
                         sizeof(sentences) / sizeof(sentences[0]));

@@ -63,7 +63,7 @@ def choose(differing: set[tuple[str, ...]], paths: list[str]) -> Iterator[str]:
                for word in named):
             yield f"mutant {patch.path}"
     for rubric in VARIANTS:
-        parts = ask("rubric", "--expand", f"rubrics/{rubric}.json")["parts"]
+        parts = ask("rubric", "--expand", f"build/gen/rubrics/{rubric}.json")["parts"]
         if chosen := sorted(tests & {row.get("test") for part in parts for row in part["tests"]}):
             yield from (f"correct {solution} {' '.join(chosen)}" for solution in correct_solutions(rubric))
     if shared or "optional" in labels:

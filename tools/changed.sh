@@ -41,7 +41,7 @@ done
 paths=$(changed) || exit 2
 while read -r path; do
     [ -n "$path" ] || continue
-    folder=${path#tests/unit/}
+    folder=${path#tests/unit/} folder=${folder#lib/}
 
     if [ -n "${is_stage[$path]-}" ]; then
         stages+=("${is_stage[$path]}")

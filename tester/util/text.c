@@ -39,6 +39,18 @@ void text_add(char **text, const char *format, ...)
     va_end(arguments);
 }
 
+void text_replace(char **text, const char *old, const char *with)
+{
+    char *result = NULL;
+    const char *rest = *text;
+    for (const char *at; (at = strstr(rest, old)); rest = at + strlen(old)) {
+        text_add(&result, "%.*s%s", (int)(at - rest), rest, with);
+    }
+    text_add(&result, "%s", rest);
+    free(*text);
+    *text = result;
+}
+
 FILE *text_stream(char **text, size_t *size)
 {
     static _Thread_local size_t unused;

@@ -27,6 +27,10 @@ char *text_of(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void text_add(char **text, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* Replace each occurrence of `old`, which is not empty, in a string on the
+ * heap. */
+void text_replace(char **text, const char *old, const char *with);
+
 /* open_memstream() that never returns NULL. The size may be NULL. */
 FILE *text_stream(char **text, size_t *size);
 

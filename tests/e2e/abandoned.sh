@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: labs
 # level: thorough
-# covers: tester/cluster/harness/stalled_body.* tester/suite/suite.c tests/stages/kvraft
+# covers: tester/cluster/harness/stalled_body.* tester/suite/suite.c course/labs/kvraft/stages
 #
 # A run that ended before its test did has not passed: neither under long stalls
 # (docs/schedules.md) nor in the check for races (docs/scoring.md).

@@ -52,8 +52,8 @@ home="$scratch/program $odd" folder="$scratch/lab ($odd"
 mkdir -p "$home/build/plain"
 cp "$lab" "$home/build/plain"
 mapfile -t headers < <(tools/manifest.sh handed-out)
-cp -r --parents "${headers[@]}" course/{handout,labs,DEBUGGING.md} \
-    examples/{raft,what-if.json} hostkit/hostkit.h tools/gdb "$home"
+(cd build/include && cp -r --parents "${headers[@]}" course/{handout,labs,DEBUGGING.md} \
+    examples/{raft,what-if.json} hostkit/hostkit.h tools/gdb "$home")
 there() { make -s -C "$folder" SEEDS=1 "$@"; }
 
 # pasted <label>: runs the command that the last one printed after the label.

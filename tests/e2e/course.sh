@@ -29,7 +29,7 @@ expect 0 '^600 600 $' sh -c 'stat -c %a new/seal.key new/course.json | tr "\n" "
 mkdir -m 755 prepared
 (umask 022 && "$lab" new --course prepared && "$lab" new --course third) >"$out"
 expect 0 '^700 700 $' sh -c 'stat -c %a prepared third | tr "\n" " "'
-holds 'its rubric is the built-in one' diff <("$lab" rubric --course new) <("$lab" rubric "$root/rubrics/raft.json")
+holds 'its rubric is the built-in one' diff <("$lab" rubric --course new) <("$lab" rubric "$root/course/labs/raft/rubric.json")
 
 # ---- A course is not overlooked ----
 
@@ -161,7 +161,7 @@ check=(handout made --check --course stored)
 shows 0 'none is there' "${check[@]}"
 jq . stored/hidden/behind.json | sed 's/$/\r/' >made/raft/try-this.json
 cp stored/course.json made/notes
-cp "$root/tests/stages/raft/raft.c" made/raft
+cp "$root/course/labs/raft/stages/raft.c" made/raft
 shows 1 '^raft/try-this.json is a copy of behind.json, which is hidden' "${check[@]}"
 has '^notes has the secret of a rubric'
 has '^raft/raft.c has, of tests/'

@@ -20,8 +20,8 @@ lenient() {
 
 # ---- Each skeleton builds and runs; each built-in lab's solution passes ----
 
-for source in tests/stages/*/*.c; do
-    lenient "$source" "$scratch/$(basename "${source%/*}").o"
+for source in course/labs/*/stages/*.c; do
+    lenient "$source" "$scratch/$(basename "${source%/stages/*}").o"
 done
 count=0
 for description in course/labs/*/lab.json; do

@@ -25,7 +25,7 @@ with_row() {
     local table=tester/cluster/harness/steps.def
     mkdir -p "$scratch/${table%/*}"
     { cat $table && echo "STEP(NEW, \"new\", $1, MUTE, DOES(), $2 NONE)"; } >"$scratch/$table"
-    "${compile[@]}" -I"$scratch" -I. -fsyntax-only tester/cluster/harness/faults.c
+    "${compile[@]}" -I"$scratch" -Ibuild/include -fsyntax-only tester/cluster/harness/faults.c
 }
 holds 'a fault with an end compiles' with_row SLOWS 'FAULT(SLOWNESS, ONE, a[0] > 0, 0, set_disk(c, 0, 0)),'
 expect 1 'END_NONE' with_row 0 ''
@@ -34,7 +34,7 @@ expect 1 'needs an end' with_row SLOWS 'NO_FAULT,'
 
 # ---- Each fault, and mixtures, before each demand ----
 
-holds 'the printer of the tables builds' "${compile[@]}" -I. -ffunction-sections -Wl,--gc-sections -o "$scratch/step_table" \
+holds 'the printer of the tables builds' "${compile[@]}" -Ibuild/include -ffunction-sections -Wl,--gc-sections -o "$scratch/step_table" \
     tests/e2e/step_table.c tester/cluster/scenario/format/table.c
 "$scratch/step_table" >"$scratch/table"
 counted rows "$(wc -l <"$scratch/table")" "$(cat tester/cluster/scenario/format/{,like_}steps.def | grep -c '^STEP')"

@@ -22,15 +22,15 @@ fi
 # "no-PART"), and either a plug-in, a patch, or sources with their options. The reference
 # needs none of these.
 table() {
-    local lab patch name parts source options stage=tests/stages learner=tests/plugins/learner
+    local lab patch name parts source options labs=course/labs learner=tests/plugins/learner
     local text=tests/designs
-    for lab in $(basename -s .json rubrics/*.json | grep -vx 0-warmup) $(tools/manifest.sh labapi); do
+    for lab in $(basename -s .json build/gen/rubrics/*.json | grep -vx 0-warmup) $(tools/manifest.sh labapi); do
         echo "$lab-reference $lab -"
     done
     cat <<T
-0-warmup-stage 0-warmup - $stage/0-warmup/warmup.c
-raft-stage raft - $stage/raft/raft.c
-raft-stage-silent raft - $stage/raft/raft.c -DNO_LAB_STATE -DSAVE_TAIL
+0-warmup-stage 0-warmup - $labs/0-warmup/stages/warmup.c
+raft-stage raft - $labs/raft/stages/raft.c
+raft-stage-silent raft - $labs/raft/stages/raft.c -DNO_LAB_STATE -DSAVE_TAIL
 raft-compact raft - tests/plugins/compact/raft.c
 raft-with-helpers raft - tests/plugins/with_helpers/raft.c
 raft-learner raft - $learner/raft.c
@@ -39,20 +39,20 @@ raft-raftcore raft - build/plain/raftcore.so
 raft-raftcore-one-way raft - build/plain/raftcore-one-way.so
 raft-raftcore-queued raft - build/plain/raftcore-queued.so
 raft-traft raft - build/plain/traft.so
-fullraft-stage fullraft - $stage/fullraft/raft.c
+fullraft-stage fullraft - $labs/fullraft/stages/raft.c
 fullraft-raftcore fullraft - build/plain/raftcore.so
-kvraft-stage kvraft - $stage/kvraft/kvraft.c $stage/rsm/rsm.c
+kvraft-stage kvraft - $labs/kvraft/stages/kvraft.c $labs/rsm/stages/rsm.c
 kvraft-learner kvraft 3A,3B $learner/kvraft.c $learner/raft.c
 kvraft-objects kvraft 3A,3B tests/plugins/cxx/kv.cpp
-kvraft1-stage kvraft1 - $stage/kvraft1/kvraft1.c $stage/rsm/rsm.c
-kvsrv-stage kvsrv - $stage/kvsrv/kvsrv.c
-kvsrv1-stage kvsrv1 - $stage/kvsrv1/kvsrv1.c $stage/lock/lock.c
-shard-stage shard - $stage/shardkv/shardkv.c $stage/shardctrler/shardctrler.c
+kvraft1-stage kvraft1 - $labs/kvraft1/stages/kvraft1.c $labs/rsm/stages/rsm.c
+kvsrv-stage kvsrv - $labs/kvsrv/stages/kvsrv.c
+kvsrv1-stage kvsrv1 - $labs/kvsrv1/stages/kvsrv1.c $labs/lock/stages/lock.c
+shard-stage shard - $labs/shardkv/stages/shardkv.c $labs/shardctrler/stages/shardctrler.c
 shard-pulling shard no-challenges build/plain/pulling.so
 raft-plain raft - $text/raft.c
 shard-parcels shard - $text/shardkv/shardkv.c $text/shardkv/shardctrler.c $text/raft.c
 shardkv1-batches shardkv1 - $text/shardkv1/shardkv1.c $text/shardkv1/rsm.c $text/shardkv1/kvsrv1.c $text/raft.c
-shardkv1-stage shardkv1 - $stage/shardkv1/shardkv1.c $stage/rsm/rsm.c $stage/kvsrv1/kvsrv1.c
+shardkv1-stage shardkv1 - $labs/shardkv1/stages/shardkv1.c $labs/rsm/stages/rsm.c $labs/kvsrv1/stages/kvsrv1.c
 gossip-from-text gossip - $text/gossip/gossip.c $text/gossip/pncounter.c
 T
     while read -r name source options; do
@@ -99,7 +99,7 @@ grade() {
         build "$folder/$name.so" '' "$@" && build "$folder/$name-race.so" --race "$@" || return 0
         impl=(--impl "$folder/$name.so" --race-impl "$folder/$name-race.so")
     fi
-    local rubric=rubrics/$lab.json
+    local rubric=build/gen/rubrics/$lab.json
     [ -e "$rubric" ] || rubric=course/labs/$lab/rubric.json impl+=(--lab "$lab")
     # Each version has other secrets, so that no release repeats the runs of the last one.
     # The candidates of traft never share a term, which rules out ten more scripts.

@@ -168,7 +168,7 @@ has_no 'this machine|never run'
 
 parts "$only_2A"', "extra": {"needs": "2A", "points": 5, "tests": [{"scenario": "extra.json"}]}'
 mkdir -p staff/students/raft/{handin,build} solution
-cp "$root/tests/stages/raft/raft.c" solution
+cp "$root/course/labs/raft/stages/raft.c" solution
 zip -qj staff/students/raft/handin/raft.zip solution/raft.c
 cp solution/raft.c staff/students/raft/build
 handout=(handout --course staff --machines native)

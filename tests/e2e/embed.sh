@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: embed raftapi/peer.* raftapi/channel.h labrpc/faults.c examples/embed tools/mk/library.mk
+# covers: lib/embed raftapi/peer.* raftapi/channel.h labrpc/faults.c examples/embed tools/mk/library.mk
 # covers: tests/programs/cluster_cases.c docs/embed.md
 # needs: lib build/demo/partition
 # thorough-needs: deps-valgrind
@@ -15,7 +15,7 @@ read -ra check < <(pkg-config --cflags --libs check)
 
 # link_program <program> <sources and options...>: with a link line that was written for 0.7.
 link_program() {
-    holds "${1##*/} links" "${CC:-cc}" -g -I"$root" -o "$@" -Wl,--wrap=raft_make \
+    holds "${1##*/} links" "${CC:-cc}" -g -I"$root/build/include" -o "$@" -Wl,--wrap=raft_make \
         "$root"/build/lib/libraftlab-{kvraft,raft,sim,lincheck,base}.a "@$root/build/found/libs" -lm
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: embed examples/embed tools/install.sh tools/inner_names.sh tools/mk/library.mk sim/signals.* sim/turns.*
+# covers: lib/embed examples/embed tools/install.sh tools/inner_names.sh tools/mk/library.mk sim/signals.* sim/turns.*
 # covers: sim/shared_tls.* sim/plugin_hosted.c tests/programs/cluster_*.cpp tests/support/libraries.sh
 # needs: lib compact.so deps-linkers
 #
@@ -13,12 +13,12 @@ cd "$(dirname "$0")/../.." || exit 2
 install_libraries "$scratch/prefix"
 programs=$root/tests/programs built=$root/build/plain cc=${CC:-cc}
 cd "$scratch" || exit 2
-holds 'the programs compile' "$cc" -c -fPIC -g -I"$root" "$compact" "$programs"/cluster_{as_run,chaos}.c
+holds 'the programs compile' "$cc" -c -fPIC -g -I"$root/build/include" "$compact" "$programs"/cluster_{as_run,chaos}.c
 
 # ---- An object of another version does not link ----
 
 read -ra options < <(pkg-config --cflags --libs raftlab-kvraft)
-mkdir -p other/embed && sed 's/"\." RAFTLAB_VERSION/".0.1"/' "$root/embed/cluster.h" >other/embed/cluster.h
+mkdir -p other/embed && sed 's/"\." RAFTLAB_VERSION/".0.1"/' "$root/lib/embed/cluster.h" >other/embed/cluster.h
 expect 1 'undefined reference to .raftlab_run_raft' env LC_ALL=C "$cc" -Iother -o old "$programs/cluster_as_run.c" "${options[@]}"
 has 'undefined reference to .raftlab_run_kv'
 
@@ -115,7 +115,7 @@ repeats() {
 link_with "$cc" raftlab-kvraft chaos cluster_chaos.o
 holds 'the habits compile' g++ -std=gnu++20 -c -fPIC "$programs/cluster_habits.cpp"
 for habit in device thread_local owned_text future static; do
-    holds 'the Raft compiles' "$cc" -c -fPIC -I"$root" -Drand="by_$habit" "$compact"
+    holds 'the Raft compiles' "$cc" -c -fPIC -I"$root/build/include" -Drand="by_$habit" "$compact"
     make_plugin $habit.so "$programs/cluster_habits.cpp" raft.o
     repeats ./chaos $habit.so
     holds 'also as a library' g++ -shared -o libhabit.so raft.o cluster_habits.o

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: embed tester/cluster/harness/driven.* tester/cluster/harness/release.c tests/data/embed
+# covers: lib/embed tester/cluster/harness/driven.* tester/cluster/harness/release.c tests/data/embed
 # covers: tests/programs/cluster_as_run.c tests/programs/cluster_chaos.c tests/support/same_verdicts.py
 # needs: lib compact.so mutants/raft/02-*.so mutants/kv/01-*.so
 # thorough-needs: zoo raftcore-queued.so mutants/raft/*.so mutants/kv/*.so mutants/catalogue/*.so

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: labs
 # covers: tools/docs/faults.py tests/data/fault_reasons.json
-# covers: tester/cluster/harness/faults_met.* tester/cluster/rounds rubrics course/labs/*/rubric.json
+# covers: tester/cluster/harness/faults_met.* tester/cluster/rounds course/labs/*/rubric.json
 #
 # Each lab's grade plays every fault that its text allows (tester/cluster/rounds/README.md).
 set -u

@@ -26,14 +26,14 @@ write_draft() {
     elif [ "$1" = raft ]; then
         # Like most students' leaders, this one repeats its entries until they are acknowledged.
         sed -E '/^static void send_to\(/,/^}/s/peer->next_index = .*//' "$root/$compact" >"$draft/raft.c"
-    elif [ -d "$root/course/labs/$1/solution" ]; then
+    elif [ -d "$root/course/labs/$1/tests" ]; then
         cp "$root/course/labs/$1"/solution/* "$draft"
         [ -z "${design:-}" ] || patch -s -p5 -d "$draft" -i "$root/course/labs/$1/mutants/right/$design.patch"
     else
         for name in ${1/shardkv/shardctrler shardkv} ${raft:-}; do
-            sed -e '1i #define STAGE 9' -e 's|"tests/stages/|"|' "$root/tests/stages/$name/$name.c" >"$draft/$name.c"
+            sed -e '1i #define STAGE 9' -e 's|"course/stages/|"|' "$root/course/labs/$name/stages/$name.c" >"$draft/$name.c"
         done
-        cp "$root"/tests/stages/*.h "$draft"
+        cp "$root"/course/stages/*.h "$draft"
     fi
     before=$(cat "$draft"/*)
     if [[ $2 == *.patch && $1 == raft ]]; then
@@ -370,16 +370,21 @@ screen_is why/txn-participant-gives-up
 # ---- Correct replicas do not differ
 
 # The references have hash tables, capacities and counters that differ between replicas.
+declare -A reference=([kvraft]=kvraft [shardctrler]=course/labs/shardctrler/solution [shardkv]=course/labs/shardkv/solution)
 for name in kvraft shardkv; do
-    rm -rf "$draft" && mkdir "$draft" && cp "$root/$name"/*.c "$draft"
-    [ $name = kvraft ] || for file in "$root"/shardctrler/*.c "$root"/kvraft/{rsm,clock,store,sessions,replicas}*.c; do
-        cp "$file" "$draft/$(basename "${file%/*}")_${file##*/}"
+    rm -rf "$draft" && mkdir "$draft" && cp "$root/${reference[$name]}"/*.c "$draft"
+    [ $name = kvraft ] || for file in "$root/${reference[shardctrler]}"/*.c; do
+        cp "$file" "$draft/shardctrler_${file##*/}"
     done
-    for file in "$root"/{kvraft,shardctrler,shardkv}/*.h; do
-        folder=$(basename "${file%/*}")
-        [ "${file##*/}" = "$folder.h" ] || cp "$file" "$draft/${folder}_${file##*/}"
+    [ $name = kvraft ] || for file in "$root"/kvraft/{rsm,clock,store,sessions,replicas}*.c; do
+        cp "$file" "$draft/kvraft_${file##*/}"
     done
-    sed -i -E '/"(kvraft\/kvraft|shardkv\/shardkv|shardctrler\/shardctrler)\.h"/!s,"(kvraft|shardkv|shardctrler)/,"\1_,' "$draft"/*
+    for folder in kvraft shardctrler shardkv; do
+        for file in "$root/${reference[$folder]}"/*.h; do
+            [ "${file##*/}" = kvraft.h ] || cp "$file" "$draft/${folder}_${file##*/}"
+        done
+    done
+    sed -i -E -e '/"kvraft.kvraft\.h"/!s,"kvraft/,"kvraft_,' -e 's,"course/labs/([a-z]+)/solution/,"\1_,' "$draft"/*
     test=(TestSnapshotUnreliableRecover3B --time-limit 12)
     [ $name = kvraft ] || test=(TestShardInterruptedMove --time-limit 8)
     shows 1 '^your variables at' why "${test[@]}" --verbose --seconds 3600 --seed 1 --impl "$draft"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: labs
-# covers: fullraft tests/mutants/fullraft tests/mutants/fullraft-right
+# covers: course/labs/fullraft tests/mutants/fullraft tests/mutants/fullraft-right
 # needs: mutants/fullraft/01-*.so
 # thorough-needs: compact.so mutants/fullraft/07-*.so mutants/fullraft/16-*.so
 # thorough-needs: mutants/fullraft/25-*.so mutants/fullraft-right/*.so

@@ -51,7 +51,7 @@ T
     facts_exit_because 'only the grades were asked for'
 fi
 
-for rubric in rubrics/*.json examples/rubric/course.json; do
+for rubric in build/gen/rubrics/*.json examples/rubric/course.json; do
     "$lab" rubric --expand "$rubric" >"$scratch/expanded.json" &&
         diff <("$lab" rubric "$rubric") <("$lab" rubric "$scratch/expanded.json") >"$out"
     fact "$rubric means the same when it is expanded" $?

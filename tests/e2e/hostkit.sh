@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: hostkit examples/hostkit tests/plugins/hostkit
+# covers: lib/hostkit examples/hostkit tests/plugins/hostkit
 # needs: build/lib/libraftcore.a
 # thorough-needs: deps-libraft
 #

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: labs
 # level: thorough
-# covers: course/labs tests/stages tester/labs/first_steps.c tester/suite/ladder.c
+# covers: course/labs tests/stages tester/labs/first_steps.c tester/suite/ladder.c course/stages
 #
 # The ladder of each lab follows its text. The skeleton stops at step 1, unfinished work at
 # its first gap, and a finished solution reaches the grade. tests/stages/README.md explains

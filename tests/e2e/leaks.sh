@@ -139,7 +139,7 @@ long_lines() { grep -hE '^ *[^ #].{45}' "$@"; }
 {
     echo 'Hint: write start_election(), become_leader() and send_commit().'
     "$lab" list --json | jq -r '.[].title'
-    for file in "$root"/tests/{stages/raft,plugins/learner}/raft.c c/labs/abd/{solution/abd,tests/hard}.c; do
+    for file in "$root"/{course/labs/raft/stages,tests/plugins/learner}/raft.c c/labs/abd/{solution/abd,tests/hard}.c; do
         long_lines "$file" | tail -n 1
     done
 } >h/hints.md
@@ -151,7 +151,7 @@ holds 'hints and a copy of a fixture pass' "$lab" handout h --course c --check
 long_lines c/labs/abd/solution/abd.c | awk 'NR % 2' >h/half.txt
 long_lines c/labs/abd/tests/hard.c | tail -n 4 >h/passage.txt
 cp "$root/tester/labs/scenarios/members/TestLearnersAreNoQuorum.json" h/schedule.txt
-shows 1 '^first-part.txt .* tests/stages/raft/raft.c' handout h --course c --check
+shows 1 '^first-part.txt .* course/labs/raft/stages/raft.c' handout h --course c --check
 has '^half.txt .* labs/abd/solution/abd.c'
 has '^passage.txt .* labs/abd/tests/hard.c'
 has '^schedule.txt .* TestLearnersAreNoQuorum'

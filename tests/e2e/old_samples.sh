@@ -2,7 +2,7 @@
 # group: platforms
 # level: thorough
 # covers: tests/releases/stored tests/support/release_samples.sh
-# covers: base lincheck raftcore traft hosts/cluster labapi raftapi sim/plugin* sim/image tester course/handout
+# covers: base lib/lincheck raftcore traft lib/hosts/cluster labapi raftapi sim/plugin* sim/image tester course/handout
 # covers: :!tester/labs :!tester/cluster/oracle :!tester/debug/diagnose :!tester/debug/variables :!**/*.md
 # needs: lib plain-kit stored-samples
 #

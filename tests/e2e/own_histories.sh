@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # group: tools
 # level: thorough
-# covers: labapi/test_history.h tester/cluster/harness/labapi_history.c lincheck/anomaly_text.c
-# covers: tests/data/histories lincheck/explain.c
+# covers: labapi/test_history.h tester/cluster/harness/labapi_history.c lib/lincheck/anomaly_text.c
+# covers: tests/data/histories lib/lincheck/explain.c
 # needs: plain-kit
 #
 # A course's test can record a history of each model of lincheck, and a violation is told
@@ -17,7 +17,7 @@ cd "$scratch" || exit 2
 
 mkdir -p cs/tests && cp "$root/tests/data/histories/models.c" cs/tests
 echo '{"format": "raftlab-course/1", "tests": ["tests/*.c"], "labs": {"raft": {}}}' >cs/course.json
-models=$(sed -n 's/^extern const struct lin_model \(lin_.*\);/\1/p' "$root/lincheck/lincheck.h" | wc -w)
+models=$(sed -n 's/^extern const struct lin_model \(lin_.*\);/\1/p' "$root/lib/lincheck/lincheck.h" | wc -w)
 shows 0 "^$models passed, 0 failed" test right --course cs --judge
 
 rows=0

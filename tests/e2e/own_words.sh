@@ -55,9 +55,9 @@ has_no 'over a call: .* a sleep'
 
 for ending in 'exit(1)' 'abort()' 'assert(!"so")' 'LAB_ASSERT(!"so")' 'fopen("file", "w")'; do
     { printf '#include <%s.h>\n' assert stdio stdlib && echo '#include "base/assert.h"' &&
-        sed "s/^\( *\)ck->id = config->id;/&\n\1$ending;/" kvsrv/clerk.c; } >"$scratch/clerk.c"
+        sed "s/^\( *\)ck->id = config->id;/&\n\1$ending;/" course/labs/kvsrv/solution/clerk.c; } >"$scratch/clerk.c"
     holds "a clerk with $ending compiles" "${CC:-cc}" "${flags[@]}" -w -iquote . -o "$scratch/clerk.so" \
-        "$scratch/clerk.c" kvsrv/server.c kvraft/store.c kvraft/clock.c
+        "$scratch/clerk.c" course/labs/kvsrv/solution/server.c kvraft/store.c kvraft/clock.c
     shows 1 'a clerk' test TestBasicKVSrv --impl "$scratch/clerk.so"
     has_no 'server 1'
 done

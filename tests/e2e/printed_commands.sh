@@ -97,9 +97,9 @@ shows 1 ' --branch [0-9]' "${branching[@]}" --no-diagnosis
 repeats 'no leader without a majority' raftlab why
 follow "$(printf '%q ' raftlab "${branching[@]}")"
 
-cp -r "$root/fullraft" . && patch -s -p1 <"$root/tests/data/traits/learners-lead.patch"
+(cd "$root" && cp -r --parents course/labs/fullraft/solution "$scratch") && patch -s -p1 <"$root/tests/data/traits/learners-lead.patch"
 printf '#include "raftapi/traits.h"\nconst unsigned raft_traits = RAFT_LEARNERS_MAY_LEAD;\n' >traits.c
-holds 'learners is built' cc -iquote . "${flags[@]}" -O0 -o learners.so fullraft/*.c traits.c
+holds 'learners is built' cc -iquote . "${flags[@]}" -O0 -o learners.so course/labs/fullraft/solution/*.c traits.c
 depends 'only voters are elected' --traits=none ./learners.so TestLearnersAreNotElected
 repeats "$rule" raftlab grade TestLearnersAreNotElected --lab fullraft --impl ./learners.so --seeds 1 --cage=weak
 

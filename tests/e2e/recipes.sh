@@ -20,11 +20,11 @@ example() {
         on && /^ *```c$/ { code = 1 }' "$root/CONTRIBUTING.md"
 }
 
-copy_checkout "$scratch/checkout" tester rubrics && cd "$scratch/checkout" || exit 2
+copy_checkout "$scratch/checkout" tester course && cd "$scratch/checkout" || exit 2
 test=$(example 'A lab test' | sed -n 's/.*LAB_TEST(\([A-Za-z0-9]*\),.*/\1/p')
 example 'A lab test' >>tester/labs/strict_votes.c
 jq --arg test "$test" 'first(.parts[] | select(.name == "strict").tests[] | select(.total)).test += [$test]' \
-    "$root/rubrics/raft.json" >rubrics/raft.json
+    "$root/course/labs/raft/rubric.json" >course/labs/raft/rubric.json
 
 sed -i 's/^    bool json; .*/&\n    bool count;/' tester/run/setup/options.h
 sed -i "s/OPT_ALSO(rubric_options)/$(example 'An option') &/" tester/cli/cmd_list.c

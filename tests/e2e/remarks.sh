@@ -21,7 +21,7 @@ mkdir -p class/{right,two,warm,broken,empty,'=<b>'}
 "$root/tests/stages/cut.sh" raft 2A | tee class/two/raft.c >'class/=<b>/raft.c'
 tee class/right/raft.c 'class/two/raft (1).c' 'class/broken/raft (1).c' \
     <"$root/tests/plugins/compact/raft.c" >'class/=<b>/<i>&,.c'
-cp "$root/tests/stages/0-warmup/warmup.c" class/warm
+cp "$root/course/labs/0-warmup/stages/warmup.c" class/warm
 { cat class/two/raft.c && echo '#error <script>'; } >class/broken/raft.c
 touch class/empty/notes.txt
 printf '%s\n' name,score,points,reason 'empty,50,,handed in by mail' 'empty,,10,a bonus' >corrections.csv

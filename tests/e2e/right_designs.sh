@@ -22,6 +22,6 @@ export DESIGNS_OUT=build/check/right_designs.grades
 rm -rf $DESIGNS_OUT
 JOBS=1 ARGS='--seeds 1' tally tests/e2e/designs.sh 1 "$pattern"
 
-rubrics=(rubrics/*.json course/labs/*/rubric.json)
+rubrics=(course/labs/*/rubric.json)
 counted labs "$(grep -cE '^(not )?ok ' "$out")" ${#rubrics[@]}
 facts_end

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: labs
-# covers: tester/cluster/harness/rotation.c tester/cluster/scenario/format/rotated.c tester/cluster/rounds/chase.c rubrics
+# covers: tester/cluster/harness/rotation.c tester/cluster/scenario/format/rotated.c tester/cluster/rounds/chase.c course/labs/*/rubric.json
 # covers: tester/labs/shard_roles.* tester/labs/traveller.c
 # needs: mutants/fullraft/01-*.so mutants/raft/06-*.so
 #

@@ -17,10 +17,10 @@ root=$PWD mine=$scratch/mine
 for name in kvraft shardctrler shardkv pb paxos; do "$lab" new --lab $name "$mine" >/dev/null; done
 # staged <lab> <folder> [patch of tests/data/learner]
 staged() {
-    patch -s -o - "tests/stages/$1/$1.c" "${3:-/dev/null}" | grep . >"$scratch/source" ||
-        cp "tests/stages/$1/$1.c" "$scratch/source"
-    sed -e '1i #define STAGE 9' -e 's|"tests/stages/|"|' "$scratch/source" >"$mine/$2/$1.c"
-    [ "$2" = . ] || cp tests/stages/*.h "$mine/$2"
+    patch -s -o - "course/labs/$1/stages/$1.c" "${3:-/dev/null}" | grep . >"$scratch/source" ||
+        cp "course/labs/$1/stages/$1.c" "$scratch/source"
+    sed -e '1i #define STAGE 9' -e 's|"course/stages/|"|' "$scratch/source" >"$mine/$2/$1.c"
+    [ "$2" = . ] || cp course/stages/*.h "$mine/$2"
     rm -rf "${mine:?}/$2/build"
 }
 cp "$mine"/{raft.c,shardctrler/shardctrler.c} "$scratch"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: labs
-# covers: kvsrv kvsrv1 kvraft1 shardkv1
+# covers: course/labs/kvsrv course/labs/kvsrv1 course/labs/kvraft1 course/labs/shardkv1
 # covers: tests/mutants/services-right
 # thorough-needs: mutants/named/38-*.so mutants/services-right/*.so
 #

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: labs
-# covers: shardctrler shardkv tests/mutants/shardkv
+# covers: course/labs/shardctrler course/labs/shardkv tests/mutants/shardkv
 # covers: tests/plugins/shards
 # needs: mutants/shardkv/01-*.so
 # thorough-needs: mutants/shardkv/17-*.so mutants/raft/03-*.so pulling.so

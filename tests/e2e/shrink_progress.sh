@@ -52,17 +52,17 @@ holds 'a command that is left may be committed' is_true_of_list \
     'map(select(.function == "rsm_submit" and .kind == "call") | .value) | unique | length == 1' "$scratch/events"
 
 one_server_less='s/replicas_new(config->count,/replicas_new(config->count - 1,/'
-plant shardctrler/clerk.c "$one_server_less"
+plant course/labs/shardctrler/solution/clerk.c "$one_server_less"
 shrinks TestCtrlerBasic 1 4 'ctrler_[a-z]+ of clerk'
-plant kvraft1/clerk.c "$one_server_less"
+plant course/labs/kvraft1/solution/clerk.c "$one_server_less"
 shrinks TestOnePartitionKVRaft1 1 1 'kvraft1_[a-z]+ of clerk'
 
 # These hang only in a clerk that has met the fault, which a new one has not.
 never_retries='s/ clock_sleep_ms(RETRY_MS);/ for (;;) clock_sleep_ms(1000);/'
-plant kvsrv/clerk.c "$never_retries"
+plant course/labs/kvsrv/solution/clerk.c "$never_retries"
 shrinks TestUnreliableKVSrv 1 3 'kvsrv_[a-z]+ of clerk'
-plant kvsrv1/clerk.c "$never_retries"
+plant course/labs/kvsrv1/solution/clerk.c "$never_retries"
 shrinks TestUnreliableNetKVSrv1 1 3 'kvsrv1_[a-z]+ of clerk'
-plant shardkv1/clerk.c '/^        FREE(assignment, &ck->config);/d; s/RETRY_MS 20/RETRY_MS 1000/'
+plant course/labs/shardkv1/solution/clerk.c '/^        FREE(assignment, &ck->config);/d; s/RETRY_MS 20/RETRY_MS 1000/'
 shrinks TestJoinLeaveBasic5A 1 2 'shardkv1_[a-z]+ of clerk'
 facts_end

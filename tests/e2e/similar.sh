@@ -18,7 +18,7 @@ cp -r "$root/raft" now/cy
 sed -E 's/\brf\b/self/g; s/term/epoch/g; s/[0-9]+/7/g; s/\b(static|const) //g
     s|;$|; // my own|; s/, /,\n/g' "$compact" >disguised
 sed '/---- Followers/,$d' disguised >now/bob/z.inc
-sed -n '/---- Followers/,$p' disguised | cat "$root"/lincheck/s*.c - >now/bob/a.c
+sed -n '/---- Followers/,$p' disguised | cat "$root"/lib/lincheck/s*.c - >now/bob/a.c
 echo '#include "z.inc"' >>now/bob/a.c
 
 shows 0 '^ +1 +[0-9]+ +(9[0-9]|100) % of now/ada, raft.c:[0-9]+-[0-9]+$' similar now

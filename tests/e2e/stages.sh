@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # group: labs
 # level: thorough
-# covers: tests/stages rubrics course/labs
+# covers: tests/stages course/labs course/stages
 # needs: plain-kit
 #
-# Takes each solution of tests/stages the way that a student's goes: handout,
+# Takes each staged solution the way that a student's goes: handout,
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
 # The default is two labs at one seed, or with THOROUGH=1 all labs at up to five.

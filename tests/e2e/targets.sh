@@ -41,8 +41,8 @@ holds 'the benchmarks of the simulator run' build/plain/bench "$scratch/bench.js
 json_has "$scratch/bench.json" '.["sim.server_mib"] > 0 and .["bench.calibration_ns"] > 0'
 
 # The sweep of designs fails for one that loses points or cannot be built, and resumes.
-printf '%s\n' 'right 0-warmup 0A tests/stages/0-warmup/warmup.c' 'wrong 0-warmup 0A course/labs/0-warmup/warmup.c' \
-    'absent 0-warmup 0A tests/stages/0-warmup/warmup.c -lnothing' >"$scratch/designs"
+printf '%s\n' 'right 0-warmup 0A course/labs/0-warmup/stages/warmup.c' 'wrong 0-warmup 0A course/labs/0-warmup/warmup.c' \
+    'absent 0-warmup 0A course/labs/0-warmup/stages/warmup.c -lnothing' >"$scratch/designs"
 designs=(env DESIGNS="$scratch/designs" DESIGNS_OUT="$scratch/graded" "${make[@]}" designs)
 expect 0 '^1 passed, 0 failed' "${designs[@]}" SECRETS=1 ONLY=right
 touch "$scratch/resumed"

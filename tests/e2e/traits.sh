@@ -11,13 +11,14 @@ cd "$(dirname "$0")/../.." || exit 2
 read -ra flags < <("$lab" flags)
 all_pass='^[1-9][0-9]* passed, 0 failed$'
 report=$scratch/result/report.json
+reference=course/labs/fullraft/solution
 
 # build <name> <patch> <traits>
 build() {
     printf '#include "raftapi/traits.h"\nconst unsigned raft_traits = %s;\n' "$3" >"$scratch/traits.c"
-    rm -rf "$scratch/fullraft" && cp -r fullraft "$scratch" &&
+    rm -rf "$scratch/course" && cp -r --parents $reference "$scratch" &&
         patch -s -p1 -d "$scratch" <"tests/data/traits/$2.patch"
-    holds "$1 is built" cc -iquote "$scratch" "${flags[@]}" -O0 -o "$scratch/$1.so" "$scratch"/fullraft/*.c "$scratch/traits.c"
+    holds "$1 is built" cc -iquote "$scratch" "${flags[@]}" -O0 -o "$scratch/$1.so" "$scratch/$reference"/*.c "$scratch/traits.c"
 }
 build learners learners-lead RAFT_LEARNERS_MAY_LEAD
 learners=(TestLearnersAreNotElected --impl "$scratch/learners.so")

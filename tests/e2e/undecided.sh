@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/suite/suite.c tester/run/report/results.c tester/grade/sheet.c tester/grade/cap.c
-# covers: tester/grade/print_sheet.c lincheck/search.c
+# covers: tester/grade/print_sheet.c lib/lincheck/search.c
 # needs: plain-kit mutants/raft/03-*.so
 #
 # A run that a check cannot decide is no failure, and an interrupted grade has no score

@@ -77,7 +77,7 @@ screen_is why/shardkv1-publishes-again
 # ---- A repeated write has the two requests that were executed
 
 plant_patch why/new-number-after-refusal tests/plugins/shards/pulling.c
-sources=("$draft/pulling.c" "$root"/{$compact,shardkv/shard.c} "$root"/shardctrler/*.c)
+sources=("$draft/pulling.c" "$root"/{$compact,course/labs/shardkv/solution/shard.c} "$root"/course/labs/shardctrler/solution/*.c)
 for file in "$root"/kvraft/*.c; do
     [[ $file == */server.c || $file == */clerk.c ]] || sources+=("$file")
 done

@@ -88,12 +88,12 @@ has_no 'members may change'
 
 # ---- For a shard that was not deleted, it is the requests about that shard
 
-plant_patch why/late-install-is-stored tests/stages/{rsm/rsm.c,kvsrv1/kvsrv1.c,shardkv1/shardkv1.c}
+plant_patch why/late-install-is-stored course/labs/{rsm,kvsrv1,shardkv1}/stages/*.c
 for kind in '' --lines; do
     read -ra flags < <("$lab" flags $kind)
     holds "it compiles $kind" "${CC:-cc}" "${flags[@]}" -iquote "$root" -DSTAGE=9 -w -o "late$kind.so" "$draft"/*.c
 done
-cp "$root"/tests/stages/*.h "$draft"
+cp "$root"/course/stages/*.h "$draft"
 impl=late.so explain TestPhasesRecover --seed 1 --lines-impl late--lines.so
 has 'requests about shard ([0-9]+) .* executed \{kind:3, [^}]*shard:\1,'
 quotes 'if (request->kind == INSTALL && shard->step == DELETE)'

@@ -5,7 +5,7 @@
 # links, with the objects of the plain build, so that only the edits are compiled.
 copy_checkout() {
     local entry
-    mkdir -p "$1/build" && cp -a "${@:2}" "$1" && cp -a build/{found,gen} "$1/build" || return
+    mkdir -p "$1/build" && cp -a "${@:2}" "$1" && cp -a build/{found,gen,include} "$1/build" || return
     for entry in "$PWD"/*; do
         [ "${entry##*/}" = raftlab ] || [ -e "$1/${entry##*/}" ] || ln -s "$entry" "$1" || return
     done

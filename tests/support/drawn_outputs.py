@@ -133,7 +133,7 @@ def others_than(kind):
 
 def stock_users_files():
     for name, path in {"source": SOURCE, "scenario.by-hand": ROOT / "examples/what-if.json", "operations": HISTORY,
-                       "rubric": ROOT / "rubrics/raft.json", "program": "/bin/true",
+                       "rubric": ROOT / "course/labs/raft/rubric.json", "program": "/bin/true",
                        "jepsen": ROOT / "tests/data/histories/edn-kv-ok.edn"}.items():
         shutil.copyfile(path, STOCK / name)
     for name, text in {"course": '{"format": "raftlab-course/1", "labs": {"raft": {}}}\n',

@@ -24,14 +24,14 @@ from judge import (BUILDER, CC, LAB, Patch, build, digest, digest_of_files, muta
 
 ZOO = Path("tests/zoo")
 CXX = shlex.split(os.environ.get("CXX", "c++"))
-FLAGS = ("-O1 -g1 -std=c11 -ffp-contract=off -fsigned-char -I. -Ibuild/gen "
+FLAGS = ("-O1 -g1 -std=c11 -ffp-contract=off -fsigned-char -I. -Ilib -Ibuild/gen "
          "-D_POSIX_C_SOURCE=200809L -fPIC -pthread").split()
 SOURCES = {
     "actor": ["tests/zoo/actor/*.[ch]"],
     "compact": ["tests/plugins/compact/raft.c"],
     "objects": ["tests/zoo/objects/raft.cpp"],
-    "raftcore": ["raftcore/*.c", "hosts/crew.c", "hosts/link.c",
-                 "hosts/saved_log.c", "hosts/lab_*.c",
+    "raftcore": ["raftcore/*.c", "lib/hosts/crew.c", "lib/hosts/link.c",
+                 "lib/hosts/saved_log.c", "lib/hosts/lab_*.c",
                  "build/gen/raftcore/*.c"],
 }
 HEADERS = ["base", "labrpc", "persister", "raftapi", "raftapi/cxx", "raftcore", "hosts",

@@ -42,7 +42,7 @@ CALL = re.compile(r"`(\w+)\([^`]*\)`")
 
 def compile_c(source: str, *options: str) -> subprocess.CompletedProcess[str]:
     compiler = shlex.split(os.environ.get("CC") or "cc")
-    return subprocess.run([*compiler, "-I.", "-D_GNU_SOURCE", "-w", *options, "-xc", "-"],
+    return subprocess.run([*compiler, "-Ibuild/include", "-D_GNU_SOURCE", "-w", *options, "-xc", "-"],
                           input=source, capture_output=True, text=True)
 
 

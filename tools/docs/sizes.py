@@ -25,6 +25,10 @@ def tracked_sources() -> set[Path]:
     return {path for path in map(Path, names.splitlines()) if path.parts[0] not in NOT_PRODUCT}
 
 
+def folder_of(source: Path) -> str:
+    return "/".join(source.parts[:2 if source.parts[0] == "lib" else 1])
+
+
 def object_of(source: Path) -> Path:
     return BUILD / source.with_suffix(".o")
 
@@ -56,8 +60,8 @@ def size(sources: Iterable[Path]) -> str:
 
 def main(core_folders: list[str]) -> None:
     sources = tracked_sources()
-    folders = {name: {source for source in sources if source.parts[0] == name}
-               for name in sorted({source.parts[0] for source in sources})}
+    folders = {name: {source for source in sources if folder_of(source) == name}
+               for name in sorted(set(map(folder_of, sources)))}
 
     tester = folders.pop(TESTER.name)
     linked = linked_files({source for source in tester if object_of(source).exists()})

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Draws docs/traft.svg from the table in hosts/compare/results.txt:
+# Draws docs/traft.svg from the table in lib/hosts/compare/results.txt:
 # mean times of 3 servers with their confidence intervals, and below them what
 # 99 % of the commands need. Needs gnuplot.
 # Usage: tools/docs/traft_plot.sh [TABLE [OUT.svg]]

@@ -109,7 +109,7 @@ build() {
     new=$(mktemp -d -p "$cache" .new.XXXXXX) || fail "cannot write $cache; set XDG_CACHE_HOME"
     # shellcheck disable=SC2064 # the name is known now
     trap "rm -rf ${scratch@Q} ${new@Q}" EXIT
-    xargs cp --parents --no-preserve=mode -t "$new" <"$native/headers"
+    copy_headers "$new"
     ln -s -t "$new" "$KIT_PROGRAMS"/*.so* "$PWD"/{course,tester,tools}
     link_program "$new"
     (cd "$stage" && "$new/raftlab" list >/dev/null) || exit 2

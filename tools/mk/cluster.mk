@@ -6,7 +6,7 @@ $(FOUND)/hiredis: FORCE | deps $(if $(needs_hiredis),deps-redis)
 	@tools/hiredis.sh $(IF_CHANGED)
 
 HIREDIS_LIBS = $$(sed -n 2p $(FOUND)/hiredis)
-resp_objects := build/plain/hosts/cluster/resp.o build/fuzz/o/hosts/cluster/resp.o
+resp_objects := build/plain/lib/hosts/cluster/resp.o build/fuzz/o/lib/hosts/cluster/resp.o
 $(resp_objects): $(FOUND)/hiredis
 $(resp_objects): private EXTRA = $$(sed -n 1p $(FOUND)/hiredis)
 
@@ -14,7 +14,7 @@ $(resp_objects): private EXTRA = $$(sed -n 1p $(FOUND)/hiredis)
 # libraries lie beside it.
 rest: build/plain/cluster-host
 build/plain/cluster-host: build/plain/plugin/base/bytes.o build/plain/exports.list $(FOUND)/hiredis \
-        $(patsubst %.c,build/plain/%.o,$(sort $(wildcard hosts/cluster/*.c base/record*.c)) \
+        $(patsubst %.c,build/plain/%.o,$(sort $(wildcard lib/hosts/cluster/*.c base/record*.c)) \
             base/assert.c base/error.c base/random.c raftapi/index_map.c)
 	$(LINKING)
 	$(Q)$(link_plain) $(HIREDIS_LIBS) -Wl,--disable-new-dtags,-rpath,'$$ORIGIN' \

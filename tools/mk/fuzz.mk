@@ -31,7 +31,7 @@ build/fuzz/%: build/fuzz/o/tests/fuzz/%.o $(call fuzzed,base/*.c) build/fuzz/sha
 	$(Q)$(FUZZ),fuzzer $(LDFLAGS) -o $@ $(filter %.o,$^) build/fuzz/shared.a $(FUZZ_LIBS)
 
 # What they test beyond base/ and that archive.
-build/fuzz/fuzz_history: $(call fuzzed,lincheck/*.c)
+build/fuzz/fuzz_history: $(call fuzzed,lib/lincheck/*.c)
 build/fuzz/fuzz_history build/fuzz/fuzz_json_text: FUZZ_LIBS := -ljansson
 build/fuzz/fuzz_sweep: \
     $(call fuzzed,$(filter-out tester/suite/sweep/sweep_%,$(wildcard tester/suite/sweep/*.c)))
@@ -61,8 +61,8 @@ build/fuzz/fuzz_journal: $(call fuzzed,\
     tester/debug/why/fit.c tester/debug/why/listing.c)
 build/fuzz/fuzz_journal: FUZZ_LIBS := -ljansson
 
-build/fuzz/fuzz_cluster_journal: $(call fuzzed,hosts/cluster/journal_format.c)
-build/fuzz/fuzz_cluster_wire: $(call fuzzed,$(patsubst %,hosts/cluster/%.c,frame queue resp session))
+build/fuzz/fuzz_cluster_journal: $(call fuzzed,lib/hosts/cluster/journal_format.c)
+build/fuzz/fuzz_cluster_wire: $(call fuzzed,$(patsubst %,lib/hosts/cluster/%.c,frame queue resp session))
 build/fuzz/fuzz_cluster_wire: FUZZ_LIBS = $(HIREDIS_LIBS)
 
 build/fuzz/fuzz_winnow: $(call fuzzed,tester/grade/similar/*.c)

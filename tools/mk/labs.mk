@@ -1,8 +1,6 @@
 # The shipped labs on labapi/. They share one program, which has a hard link for each,
 # build/VARIANT/raftlab-LAB, and their references beside it: see tester/run/setup/lab_program.h.
 
-LABAPI_LABS := $(shell tools/manifest.sh labapi)
-
 # $(1): the variant; $(2): the lab. Optimizing drops the handlers that a test only declares.
 define lab_rules
 build/$(1)/course/labs/$(2)/%.o: EXTRA := -O1 -g0 -Icourse '-DRAFTLAB_LAB="$(2)"'
@@ -17,7 +15,6 @@ build/$(1)/$(2).so build/$(1)/$(2)-race.so: $(sort $(wildcard course/labs/$(2)/s
 	    $$(LDFLAGS) $$(if $$(filter %-race.so,$$@),$$(RACE_FLAGS)) -o $$@ $$(filter %.c,$$^)
 endef
 
-LAB_HEADERS := $(shell tools/manifest.sh headers)
 $(foreach v,plain clang,$(foreach l,$(LABAPI_LABS),$(eval $(call lab_rules,$(v),$(l)))))
 
 build/plain/labs-program: $(host_plain)

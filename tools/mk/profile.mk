@@ -41,7 +41,7 @@ build/pgo/use/%.o: raftcore/%.c build/pgo/trained.json
 
 # What runs spend their time in. The two that variants.mk compiles without LTO are left out.
 TRAINED := $(basename $(filter-out sim/calls/malloc.c sim/wide_atomics.c,$(filter $(HOT_plain) base/% sim/% \
-               labrpc/% persister/% raftapi/% lincheck/% tester/cluster/harness/% tester/cluster/oracle/%,\
+               labrpc/% persister/% raftapi/% lib/lincheck/% tester/cluster/harness/% tester/cluster/oracle/%,\
                $(HOST_SRC))))
 
 # The plain object stands for the headers.

@@ -67,7 +67,7 @@ class Patch(Lines):
     @property
     def lab(self) -> str:
         """The lab after which the patched folder is named. All other solutions are Rafts."""
-        folder = re.search(r"^\+\+\+ [^/]*/(?:tests/stages/|tests/designs/|course/labs/)?([^/]*)/", self.diff, re.M)
+        folder = re.search(r"^\+\+\+ [^/]*/(?:tests/designs/|course/labs/)?([^/]*)/", self.diff, re.M)
         return folder[1] if folder and folder[1] in LABS else "raft"
 
     @property

@@ -59,11 +59,11 @@ def result_of(patch: Patch, only_margin: bool = False) -> Json:
     # A rubric gives each test its own number of seeds; episodes have hundreds.
     seeds = GENERATED.get(corpus) or int(os.environ.get("SEEDS") or (1000000 if mode == "grade" else 400))
     seeds = min(seeds, 20) if patch.get("Harm") == "none" else seeds
-    sources = [f"{lab['built_in']['reference']}/*.[ch]" for lab in LABS.values() if "reference" in lab.get("built_in", {})]
+    sources = ["raft/*.[ch]", "kvraft/*.[ch]", *(f"course/labs/{name}/**/*.[ch]" for name, lab in LABS.items() if "built_in" in lab)]
     try:
         result = kept(lambda: measure(patch, mode, first, seeds, most), mode, first, seeds, most,
                       re.sub(r"(?m)^Why: .*\n", "", patch.text), digest_of_files("tools/mutants/margin.py"),
-                      digest_of_files(*sources, "tests/plugins/*/*.[ch]", "tests/stages/**/*.[ch]", "tests/designs/**/*.c",
+                      digest_of_files(*sources, "tests/plugins/*/*.[ch]", "course/stages/*.h", "tests/designs/**/*.c",
                                       "tests/mutants/*right/*", "course/labs/*/mutants/right/*", "build/plain/raftlab-*"),
                       digest_of_files(f"course/labs/{patch.lab}/**/*.[ch]", f"course/labs/{patch.lab}/**/*.json", "labapi/*.[ch]"))
     except Refusal as why:

@@ -8,9 +8,9 @@ cd "$(dirname "$0")/../.."
 drops=1 slips=0
 case ${1##*/} in
     mechanical) sources=(raft/*.c kvraft/*.c) drops=0 ;;
-    references) sources=({fullraft,kvsrv*,kvraft1,shard*}/*.c) ;;
-    seconds) sources=(tests/stages/{fullraft,kv*,lock,rsm,shard*}/*.c) ;;
-    slips) sources=(tests/stages/{raft,fullraft,rsm,kvraft,shard*}/*.c) slips=1 ;;
+    references) sources=(course/labs/{fullraft,kvsrv*,kvraft1,shard*}/solution/*.c) ;;
+    seconds) sources=(course/labs/{fullraft,kv*,lock,rsm,shard*}/stages/*.c) ;;
+    slips) sources=(course/labs/{raft,fullraft,rsm,kvraft,shard*}/stages/*.c) slips=1 ;;
     *) exit 2 ;;
 esac
 mkdir -p "$1"

@@ -9,6 +9,7 @@ function emit(operator, text,    path) {
     }
     path = file
     sub(/\.c$/, "", path)
+    gsub(/^course\/labs\/|solution\//, "", path)
     gsub(/\//, "-", path)
     path = sprintf("%s/%s-%03d-%s.patch", folder, path, FNR, operator)
     printf "--- a/%s\n+++ b/%s\n@@ -%d +%d @@\n-%s\n+%s\n", file, file,

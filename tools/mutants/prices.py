@@ -35,12 +35,12 @@ LAYERS = {
                   "E20[3489]|E21[1-4]|E30[3-9]|E31.|E40[125]|E805"),
     "rsm": Layer("kvraft", ("RSM",), "kvraft", "kvraft/rsm.*", "E60.", ("3A", "3B")),
     "kvraft": Layer("kvraft", ("3A", "3B"), "kvraft"),
-    "kvraft1": Layer("kvraft1", ("kvraft1",), "kvraft1"),
-    "shardctrler": Layer("shard", ("shardctrler",), "shardctrler", "shardctrler/.*", "E505|E53[1-4]|E805"),
-    "shardkv": Layer("shard", ("shardkv",), "shardkv"),
-    "kvsrv1": Layer("kvsrv1", ("kvsrv1",), "kvsrv1", r"kvsrv1/(clerk|server|table)\.c", "E50[13]|E51[23]|E805"),
-    "lock": Layer("kvsrv1", ("lock",), "kvsrv1"),
-    "shardkv1": Layer("shardkv1", ("5A", "5B", "5C"), "shardkv1"),
+    "kvraft1": Layer("kvraft1", ("kvraft1",), "course/labs/kvraft1/solution"),
+    "shardctrler": Layer("shard", ("shardctrler",), "course/labs/shardctrler/solution", "course/labs/shardctrler/solution/.*", "E505|E53[1-4]|E805"),
+    "shardkv": Layer("shard", ("shardkv",), "course/labs/shardkv/solution"),
+    "kvsrv1": Layer("kvsrv1", ("kvsrv1",), "course/labs/kvsrv1/solution", r"course/labs/kvsrv1/solution/(clerk|server|table)\.c", "E50[13]|E51[23]|E805"),
+    "lock": Layer("kvsrv1", ("lock",), "course/labs/kvsrv1/solution"),
+    "shardkv1": Layer("shardkv1", ("5A", "5B", "5C"), "course/labs/shardkv1/solution"),
     "views": Layer("pb", ("views",), "course/labs/pb/solution", r".*/solution/viewservice\.c", "PB[1-4]"),
     "replicas": Layer("pb", ("replicas",), "course/labs/pb/solution"),
     "peers": Layer("paxos", ("peers",), "course/labs/paxos/solution", r".*/solution/paxos\.c", "PX[1-8]"),
@@ -65,7 +65,7 @@ def belongs_to(patch: Patch, stack: str) -> bool:
         return False
     if lower == "raft" and patch.get("Harm") not in ("progress", "cost", "race"):
         return False
-    if stack == "kvsrv1/shardkv1" and "kvsrv1/table.c" in files:
+    if stack == "kvsrv1/shardkv1" and "course/labs/kvsrv1/solution/table.c" in files:
         return False
     return all(re.fullmatch(LAYERS[lower].files, name) for name in files)
 

@@ -48,7 +48,8 @@ def page_of(header: Path) -> str:
     parts = COMMENT.split(NOISE.sub("", header.read_text()))
     opening = re.sub(r"Layer: [^.]*\.", "", parts[1].partition(" - ")[2], count=1)
     parts[1] = " " + opening[:1].upper() + re.sub(r"(?m)^ \*  (?=\S)", " * ", opening[1:])
-    page = f"# {header}\n\n" + "".join(map(section, parts[1::2], parts[2::2]))
+    name = re.sub(r"^(lib|course/labs)/", "", str(header))  # as in an #include
+    page = f"# {name}\n\n" + "".join(map(section, parts[1::2], parts[2::2]))
     # A heading may not skip a level, so declarations before the first title are sections themselves.
     untitled, mark, titled = page.partition("\n## ")
     page = untitled.replace("\n### ", "\n## ") + mark + titled

@@ -29,6 +29,7 @@ STORY = re.compile(r"(?m)^\*\*Story\.\*\* `make play STORY=([\w-]+)`.*$")
 FRAME = '<iframe class="story" loading="lazy" src="{}" title="A story of the playground" allowfullscreen></iframe>'
 STORIES = Path("election.html")
 LABS = Path("course/labs")
+LAB_LIST = LABS / "path.md"
 LAB_OF_TEXT = {path.with_name("README.md"): json.loads(path.read_text()) for path in sorted(LABS.glob("*/lab.json"))}
 LAB_TEXTS = sorted(LAB_OF_TEXT, key=lambda text: int(LAB_OF_TEXT[text]["place"]))
 # The learner's path. The elective labs follow it, without numbers.
@@ -39,9 +40,9 @@ TAB_WEIGHTS = {"Grade a lab": 2, "Teach Raft": 3, "Reproduce a partition bug": 2
                "More topics": 2, "Reference": 1, "Maintain": 0.5}
 CONTENTS = Path("docs/README.md")
 PATH_WEIGHT, REFERENCE_WEIGHT, OTHER_WEIGHT = 5, 1, 0.3
-LIBRARY_HEADERS = ("hostkit/hostkit.h", "raftcore/raftcore.h", "hosts/node.h", "traft/traft.h",
-                   "embed/cluster.h", "raftapi/peer.h", "raftapi/channel.h",
-                   "lincheck/lincheck.h", "labrpc/network.h", "persister/store.h", "sim/sim.h")
+LIBRARY_HEADERS = ("lib/hostkit/hostkit.h", "raftcore/raftcore.h", "lib/hosts/node.h", "traft/traft.h",
+                   "lib/embed/cluster.h", "raftapi/peer.h", "raftapi/channel.h",
+                   "lib/lincheck/lincheck.h", "labrpc/network.h", "persister/store.h", "sim/sim.h")
 
 
 def title_of(document: Path) -> str:
@@ -55,7 +56,7 @@ class Pages:
         self.folder = folder
         self.program = program
         self.weights: dict[Path, float] = {}
-        listed = subprocess.check_output(["tools/manifest.sh", "handed-out"], text=True)
+        listed = subprocess.check_output("tools/manifest.sh handed-out | tools/manifest.sh paths", shell=True, text=True)
         self.lab_headers = [Path(name) for name in listed.split() if not re.search("/cxx/|/race[._]", name)]
         self.headers = self.lab_headers + [Path(name) for name in LIBRARY_HEADERS]
         self.begun: set[Path] = set()
@@ -67,8 +68,8 @@ class Pages:
     def add(self, source: Path) -> Path | None:
         """Adds the page for a file, and all that it links to. None: it gets no page."""
         if source == LABS:
-            return LABS / "index.md"
-        is_example = source.parts[0] in ("examples", "rubrics") and source.is_file()
+            return LAB_LIST
+        is_example = (source.parts[0] == "examples" or source.name == "rubric.json") and source.is_file()
         if source.suffix not in (".md", ".png", ".svg") and source not in self.headers and not is_example:
             return None
         page = source if source.suffix in (".md", ".png", ".svg") else Path(f"{source}.md")
@@ -121,9 +122,9 @@ class Pages:
         def items(mark: str, pages: list[Path]) -> str:
             return "".join(f"{mark} [{title_of(page)}]({os.path.relpath(page, LABS)})\n" for page in pages)
 
-        self.write(LABS / "index.md", f"# The labs\n\nStudents take these in order.\n\n{items('1.', steps)}\n"
+        self.write(LAB_LIST, f"# The labs\n\nStudents take these in order.\n\n{items('1.', steps)}\n"
                                       f"## Other labs\n\n{items('-', others)}")
-        return [{"The path": str(LABS / "index.md")},
+        return [{"The path": str(LAB_LIST)},
                 *(self.entry(f"{number}. {title_of(page)}", page, PATH_WEIGHT) for number, page in enumerate(steps, 1)),
                 {"Other labs": [self.entry(title_of(lab), lab, REFERENCE_WEIGHT) for lab in others]}]
 

@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+#include "tester/util/text.h"
+
 /* Sets of files have a bit for each. */
 _Static_assert(CODE_FILES <= 64, "a set of files is a uint64_t");
 
@@ -28,15 +30,22 @@ static uint64_t files_of_role(const struct code_map *code, enum role role)
     return files;
 }
 
-/* The end of a file's path, from its innermost folder on. */
-static const char *with_folder(const struct code_map *code, uint16_t file)
+static const char *one_name_back(const char *path, const char *at)
 {
-    const char *path = code->files[file], *at = code_file_name(code, file);
     at -= at > path;
     while (at > path && at[-1] != '/') {
         at--;
     }
     return at;
+}
+
+/* The end of a file's path, from its innermost folder on. Every lab has a
+ * folder solution/, so that name tells nothing. */
+static const char *with_folder(const struct code_map *code, uint16_t file)
+{
+    const char *path = code->files[file];
+    const char *at = one_name_back(path, code_file_name(code, file));
+    return text_begins_with(at, "solution/") ? one_name_back(path, at) : at;
 }
 
 enum likeness { UNLIKE, SAME_FOLDER, SAME_STEM, SAME_FILE };

@@ -16,6 +16,30 @@
 
 #define HOST_HEADER "hostkit/hostkit.h"
 
+static void relink_header(char **page, const char *base, const char *header)
+{
+    char *old = text_of("](../%s/%s", base, header);
+    char *with = text_of("](../%s", header);
+    text_replace(page, old, with);
+    free(with);
+    free(old);
+}
+
+/* The manual links to a header by its place in a checkout, but the learner's
+ * copy has the name of its #include. */
+static void relink_headers(struct bytes *content)
+{
+    char *page = text_of("%.*s", (int)content->size, (char *)content->data);
+    for (const char *const *header = lab_headers; *header; header++) {
+        relink_header(&page, "course/labs", *header);
+    }
+    relink_header(&page, "lib", HOST_HEADER);
+
+    bytes_free(content);
+    *content = bytes_copy(bytes_of_text(page));
+    free(page);
+}
+
 /* Frees both paths. A link would let an editor change raftlab's own file. */
 static bool copy(char *from, const char *local, char *name)
 {
@@ -23,12 +47,21 @@ static bool copy(char *from, const char *local, char *name)
     bool ok = file_read(from, SOURCES_MIB_MAX << 20, &content);
     if (!ok) {
         complain("cannot read %s: %s", from, strerror(errno));
+    } else if (text_ends_with(name, ".md")) {
+        relink_headers(&content);
     }
     ok = ok && file_write(local, name, content);
     bytes_free(&content);
     free(name);
     free(from);
     return ok;
+}
+
+static bool copy_header(const char *root, const char *local, const char *name)
+{
+    char *path = lab_header_base(root, name);
+    text_add(&path, "/%s", name);
+    return copy(path, local, lab_xstrdup(name));
 }
 
 /* The lab's header, and what "make c++" needs. */
@@ -99,10 +132,9 @@ bool starter_connect(const char *top)
     char *local = text_of("%s/" STARTER_LOCAL, top), *parts = NULL;
     bool ok = file_write(local, ".gitignore", bytes_of_text("*\n"));
     for (const char *const *header = lab_headers; ok && *header; header++) {
-        ok = copy(text_of("%s/%s", root, *header), local, lab_xstrdup(*header));
+        ok = copy_header(root, local, *header);
     }
-    ok = ok && copy(text_of("%s/" HOST_HEADER, root), local,
-                    lab_xstrdup(HOST_HEADER));
+    ok = ok && copy_header(root, local, HOST_HEADER);
     for (size_t i = 0; ok && shipped_lab_at(i); i++) {
         const json_t *lab = shipped_lab_at(i);
         ok = copy_of_lab(root, local, lab);

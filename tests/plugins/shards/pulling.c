@@ -1,6 +1,6 @@
 /* pulling.c - a right sharded service of another design, without the
  * challenges: the tests must not depend on that of the reference. Layer: tests;
- * in place of all of shardkv/ but shard.c.
+ * in place of all of shardkv's reference but shard.c.
  *
  * The new owner pulls, one shard after the other; the old one keeps a copy for
  * ever and goes on. A group serves only clerks with its own configuration, and
@@ -11,9 +11,9 @@
 #include <time.h>
 
 #include "kvraft/rsm_leader.h"
-#include "shardctrler/configuration.h"
-#include "shardkv/shard.h"
 #include "shardkv/shardkv.h"
+#include "course/labs/shardctrler/solution/configuration.h"
+#include "course/labs/shardkv/solution/shard.h"
 
 enum { GET, PUT, APPEND, ADOPT, PULL, INSTALL, NO_OP };
 static const struct timespec poll_time = {.tv_nsec = 100000000};

@@ -9,7 +9,7 @@
  */
 #include <stdlib.h>
 
-#include "fullraft/fullraft.h"
+#include "course/labs/fullraft/solution/fullraft.h"
 
 /* ---- Terms and timers ----------------------------------------------------*/
 

@@ -3,7 +3,7 @@
  *
  * It accepts them from the leader of its term even if neither server is in its
  * own configuration: a new member learns that it is one only in this way. */
-#include "fullraft/fullraft.h"
+#include "course/labs/fullraft/solution/fullraft.h"
 
 static bool is_from_leader(struct raft *rf, uint64_t term)
 {

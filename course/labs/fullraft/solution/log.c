@@ -2,7 +2,7 @@
  * Layer: fullraft. Paper: §5.3, §7. */
 #include <string.h>
 
-#include "fullraft/fullraft.h"
+#include "course/labs/fullraft/solution/fullraft.h"
 
 uint64_t last_index(const struct raft *rf)
 {

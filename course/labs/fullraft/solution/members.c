@@ -4,7 +4,7 @@
  * If at most one voter differs, any majority of the old voters overlaps any of
  * the new ones, so one entry is enough. Otherwise the cluster passes through a
  * joint configuration, in which a quorum needs a majority of both. */
-#include "fullraft/fullraft.h"
+#include "course/labs/fullraft/solution/fullraft.h"
 
 static const struct entry *members(const struct raft *rf)
 {

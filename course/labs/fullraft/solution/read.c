@@ -5,7 +5,7 @@
  * committed an entry of its own term, and no later leader existed when the read
  * began. A quorum shows the latter by answering requests that were built after
  * the read began. Nothing here depends on clocks. */
-#include "fullraft/fullraft.h"
+#include "course/labs/fullraft/solution/fullraft.h"
 
 static bool is_confirmed(const struct raft *rf, uint64_t round)
 {

@@ -2,7 +2,7 @@
  * Layer: fullraft. Paper: §5.3, §5.4.2, §7. */
 #include <stdlib.h>
 
-#include "fullraft/fullraft.h"
+#include "course/labs/fullraft/solution/fullraft.h"
 
 bool still_leads(const struct raft *rf, uint64_t term)
 {

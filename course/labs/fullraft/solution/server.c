@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "fullraft/fullraft.h"
+#include "course/labs/fullraft/solution/fullraft.h"
 
 RPCS(&rpc_RequestVote, &rpc_AppendEntries, &rpc_InstallSnapshot,
      &rpc_TimeoutNow);

@@ -6,7 +6,7 @@
  * asked for this election, so voters do not stay loyal. */
 #include <stdlib.h>
 
-#include "fullraft/fullraft.h"
+#include "course/labs/fullraft/solution/fullraft.h"
 
 struct timeout_call {
     struct raft *rf;

@@ -5,8 +5,8 @@
 #include <time.h>
 
 #include "kvraft/kvraft.h"
-#include "tests/stages/table.h"
-#include "tests/stages/waiters.h"
+#include "course/stages/table.h"
+#include "course/stages/waiters.h"
 
 enum { GET, PUT, APPEND };
 enum { PAUSE_MS = 100 };

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "kvraft/replicas.h"
-#include "kvraft1/messages.h"
+#include "course/labs/kvraft1/solution/messages.h"
 
 struct kvraft1_clerk {
     struct replicas *servers;

@@ -4,7 +4,7 @@
 #define KVRAFT1_MESSAGES_H
 
 #include "kvraft1/kvraft1.h"
-#include "kvsrv1/access.h"
+#include "course/labs/kvsrv1/solution/access.h"
 
 KVRAFT1_RPC(Access, access, outcome);
 

@@ -6,9 +6,9 @@
  * put finds another version. */
 #include <stdlib.h>
 
-#include "kvraft1/messages.h"
-#include "kvraft1/submit.h"
-#include "kvsrv1/table.h"
+#include "course/labs/kvraft1/solution/messages.h"
+#include "course/labs/kvraft1/solution/submit.h"
+#include "course/labs/kvsrv1/solution/table.h"
 
 KVRAFT1_RPCS(&rpc_Access);
 

@@ -4,7 +4,7 @@
 #define KVRAFT1_SUBMIT_H
 
 #include "kvraft/rsm.h"
-#include "kvsrv1/access.h"
+#include "course/labs/kvsrv1/solution/access.h"
 
 /* For a handler: submit the command, and free it. *reply stays empty, and so is
  * not done, unless this server has executed the command. */

@@ -5,7 +5,7 @@
 
 #include "kvraft/rsm.h"
 #include "kvraft1/kvraft1.h"
-#include "tests/stages/table.h"
+#include "course/stages/table.h"
 
 RECORD(request, BOOL(put) BYTES(key) BYTES(value) U64(version));
 RECORD(answer, BOOL(done) INT(status) BYTES(value) U64(version));

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "kvraft/clock.h"
-#include "kvsrv/messages.h"
+#include "course/labs/kvsrv/solution/messages.h"
 
 #define RETRY_MS 10
 

@@ -5,7 +5,7 @@
 #include <uthash.h>
 
 #include "kvraft/store.h"
-#include "kvsrv/messages.h"
+#include "course/labs/kvsrv/solution/messages.h"
 
 KVSRV_RPCS(&rpc_Read, &rpc_Write);
 

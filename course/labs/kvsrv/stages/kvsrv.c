@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "kvsrv/kvsrv.h"
-#include "tests/stages/table.h"
+#include "course/stages/table.h"
 
 enum { GET, PUT, APPEND };
 enum { BUCKETS = 4093 };

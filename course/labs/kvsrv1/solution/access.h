@@ -1,5 +1,5 @@
 /* access.h - a get or put as a message, and what its outcome tells a clerk.
- * Layer: kvsrv1. The services of kvraft1/ and shardkv1/ use it, too. */
+ * Layer: kvsrv1. The services of kvraft1 and shardkv1 use it, too. */
 #ifndef KVSRV1_ACCESS_H
 #define KVSRV1_ACCESS_H
 

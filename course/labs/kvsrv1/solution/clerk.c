@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "kvraft/clock.h"
-#include "kvsrv1/messages.h"
+#include "course/labs/kvsrv1/solution/messages.h"
 
 #define RETRY_MS 10
 

@@ -3,8 +3,8 @@
 #include <pthread.h>
 #include <stdlib.h>
 
-#include "kvsrv1/messages.h"
-#include "kvsrv1/table.h"
+#include "course/labs/kvsrv1/solution/messages.h"
+#include "course/labs/kvsrv1/solution/table.h"
 
 KVSRV1_RPCS(&rpc_Access);
 

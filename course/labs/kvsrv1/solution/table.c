@@ -1,6 +1,6 @@
 /* table.c - a store whose values have versions.
  * Layer: kvsrv1. */
-#include "kvsrv1/table.h"
+#include "course/labs/kvsrv1/solution/table.h"
 
 #include <stdlib.h>
 

@@ -4,7 +4,7 @@
 #define KVSRV1_TABLE_H
 
 #include "kvraft/store.h"
-#include "kvsrv1/access.h"
+#include "course/labs/kvsrv1/solution/access.h"
 
 /* Execute a get or put. The outcome is the caller's to FREE(). */
 struct outcome table_access(struct store *st, const struct access *access);

@@ -6,7 +6,7 @@
 #include <time.h>
 
 #include "kvsrv1/kvsrv1.h"
-#include "tests/stages/table.h"
+#include "course/stages/table.h"
 
 RECORD(request, BOOL(put) BYTES(key) BYTES(value) U64(version));
 RECORD(answer, INT(status) BYTES(value) U64(version));

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "kvraft/rsm.h"
-#include "tests/stages/waiters.h"
+#include "course/stages/waiters.h"
 
 struct rsm {
     struct rsm_config config; /* raft, max_raft_state, machine */

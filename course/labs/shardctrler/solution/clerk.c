@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "kvraft/replicas.h"
-#include "shardctrler/messages.h"
+#include "course/labs/shardctrler/solution/messages.h"
 
 struct ctrler_clerk {
     uint64_t id;

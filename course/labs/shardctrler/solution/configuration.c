@@ -1,6 +1,6 @@
 /* configuration.c - changes to a configuration.
  * Layer: shardctrler. */
-#include "shardctrler/configuration.h"
+#include "course/labs/shardctrler/solution/configuration.h"
 
 struct configuration configuration_first(void)
 {

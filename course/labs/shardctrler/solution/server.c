@@ -6,8 +6,8 @@
 
 #include "kvraft/rsm.h"
 #include "kvraft/sessions.h"
-#include "shardctrler/configuration.h"
-#include "shardctrler/messages.h"
+#include "course/labs/shardctrler/solution/configuration.h"
+#include "course/labs/shardctrler/solution/messages.h"
 
 CTRLER_RPCS(&rpc_Configure);
 

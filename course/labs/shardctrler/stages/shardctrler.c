@@ -6,8 +6,8 @@
 #include <time.h>
 
 #include "shardctrler/shardctrler.h"
-#include "tests/stages/table.h"
-#include "tests/stages/waiters.h"
+#include "course/stages/table.h"
+#include "course/stages/waiters.h"
 
 enum { QUERY, JOIN, LEAVE, MOVE };
 enum { PAUSE_MS = 100 };

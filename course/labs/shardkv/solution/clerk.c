@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "kvraft/clock.h"
-#include "shardkv/messages.h"
-#include "shardkv/owner.h"
+#include "course/labs/shardkv/solution/messages.h"
+#include "course/labs/shardkv/solution/owner.h"
 
 /* When the controller knows nothing new, the shard is on its way or its group
  * has no leader. */

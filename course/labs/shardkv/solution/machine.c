@@ -3,7 +3,7 @@
  *
  * Any command may be in the log twice, or long after it was proposed. So each
  * checks here, in log order, whether it still applies. */
-#include "shardkv/server.h"
+#include "course/labs/shardkv/solution/server.h"
 
 /* ---- Clients -------------------------------------------------------------*/
 

@@ -5,8 +5,8 @@
  * state. So a new leader goes on where the old one stopped, and a deposed one
  * does no harm. */
 #include "kvraft/clock.h"
-#include "shardkv/owner.h"
-#include "shardkv/server.h"
+#include "course/labs/shardkv/solution/owner.h"
+#include "course/labs/shardkv/solution/server.h"
 
 #define POLL_MS 100
 

@@ -1,10 +1,10 @@
 /* owner.c - the way to the group that owns a shard.
  * Layer: shardkv. */
-#include "shardkv/owner.h"
+#include "course/labs/shardkv/solution/owner.h"
 
 #include <stdlib.h>
 
-#include "shardctrler/configuration.h"
+#include "course/labs/shardctrler/solution/configuration.h"
 
 struct replicas *owner_replicas(const struct configuration *config, int shard,
                                 const struct directory *directory)

@@ -1,6 +1,6 @@
 /* server.c - a server of a group: its handlers, its creation and its end.
  * Layer: shardkv. */
-#include "shardkv/server.h"
+#include "course/labs/shardkv/solution/server.h"
 
 #include <stdlib.h>
 

@@ -14,8 +14,8 @@
 #include <pthread.h>
 
 #include "kvraft/rsm_leader.h"
-#include "shardkv/messages.h"
-#include "shardkv/shard.h"
+#include "course/labs/shardkv/solution/messages.h"
+#include "course/labs/shardkv/solution/shard.h"
 
 /* A thread for each shard: a group that is down holds up only its own. */
 struct sender {

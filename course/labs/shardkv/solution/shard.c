@@ -1,6 +1,6 @@
 /* shard.c - a shard as bytes, for other groups and for snapshots.
  * Layer: shardkv. */
-#include "shardkv/shard.h"
+#include "course/labs/shardkv/solution/shard.h"
 
 #include <stdlib.h>
 

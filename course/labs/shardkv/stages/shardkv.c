@@ -14,8 +14,8 @@ using std::atomic_bool;
 #include <time.h>
 
 #include "shardkv/shardkv.h"
-#include "tests/stages/table.h"
-#include "tests/stages/waiters.h"
+#include "course/stages/table.h"
+#include "course/stages/waiters.h"
 
 enum { GET, PUT, APPEND, NOTHING, CONFIGURE, INSTALL, DISCARD, PULL, ARRIVED };
 enum { PAUSE_MS = 100 };

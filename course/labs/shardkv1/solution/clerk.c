@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "kvraft/clock.h"
-#include "shardkv1/routes.h"
+#include "course/labs/shardkv1/solution/routes.h"
 
 /* A group that is silent for ROUNDS may have left for good. A shard that is on
  * its way has no owner: ask again after RETRY_MS. */

@@ -7,7 +7,7 @@
  * each carries out what NEXT holds, whoever has put it there. */
 #include <stdlib.h>
 
-#include "shardkv1/routes.h"
+#include "course/labs/shardkv1/solution/routes.h"
 
 /* Ask a silent group so often before looking whether it is still needed. */
 #define ROUNDS 20

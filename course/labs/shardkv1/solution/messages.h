@@ -9,8 +9,8 @@
 #ifndef SHARDKV1_MESSAGES_H
 #define SHARDKV1_MESSAGES_H
 
-#include "kvsrv1/access.h"
 #include "shardkv1/shardkv1.h"
+#include "course/labs/kvsrv1/solution/access.h"
 
 /* One more status of an outcome: the group does not serve this shard now. */
 enum { WRONG_GROUP = KV_MAYBE + 1 };

@@ -1,6 +1,6 @@
 /* routes.c - how clerks and controllers find configurations and groups.
  * Layer: shardkv1. */
-#include "shardkv1/routes.h"
+#include "course/labs/shardkv1/solution/routes.h"
 
 #include <stdlib.h>
 

@@ -4,7 +4,7 @@
 #define SHARDKV1_ROUTES_H
 
 #include "kvraft/replicas.h"
-#include "shardkv1/messages.h"
+#include "course/labs/shardkv1/solution/messages.h"
 
 /* The keys in the kvsrv1 server. Each holds a configuration, whose number is
  * the version of the key. NEXT is ahead by one while a change is under way. */

@@ -2,8 +2,8 @@
  * Layer: shardkv1. It knows no configuration, and calls no other group. */
 #include <stdlib.h>
 
-#include "kvraft1/submit.h"
-#include "shardkv1/shard.h"
+#include "course/labs/kvraft1/solution/submit.h"
+#include "course/labs/shardkv1/solution/shard.h"
 
 SHARDKV1_RPCS(&rpc_Serve, &rpc_Freeze, &rpc_Install, &rpc_Delete);
 

@@ -1,6 +1,6 @@
 /* shard.c - what a group does with one shard.
  * Layer: shardkv1. */
-#include "shardkv1/shard.h"
+#include "course/labs/shardkv1/solution/shard.h"
 
 /* Decided in log order: a freeze may be ahead of a request that has arrived. */
 struct outcome shard_serve(struct shard *shard, const struct access *access)

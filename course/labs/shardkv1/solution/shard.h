@@ -7,8 +7,8 @@
 #ifndef SHARDKV1_SHARD_H
 #define SHARDKV1_SHARD_H
 
-#include "kvsrv1/table.h"
-#include "shardkv1/messages.h"
+#include "course/labs/kvsrv1/solution/table.h"
+#include "course/labs/shardkv1/solution/messages.h"
 
 struct shard {
     uint64_t number; /* of the last configuration that moved it here or away */

@@ -5,7 +5,7 @@
 
 #include "kvraft/rsm.h"
 #include "shardkv1/shardkv1.h"
-#include "tests/stages/table.h"
+#include "course/stages/table.h"
 
 enum { GET, PUT, FREEZE, INSTALL, DELETE };
 enum { WRONG_GROUP = -1 };

@@ -2,10 +2,42 @@
  * Layer: tester/cli. */
 #include "tester/cli/cmd.h"
 
+#include <string.h>
+
+#include "base/text_file.h"
 #include "tester/run/intake/labs.h"
 #include "tester/run/rubric/course.h"
 #include "tester/run/rubric/description.h"
+#include "tester/util/program_path.h"
 #include "tester/util/text.h"
+
+enum { TEXT_BYTES_MAX = 1 << 20 };
+
+/* Return the heading of a lab's text for the caller to free, or NULL if there
+ * is no text, or it begins without a heading. */
+static char *heading_of(const struct course *course, const char *lab)
+{
+    char *root = program_root();
+    char *path = course_has_folder(course, lab)
+                     ? text_of("%s/labs/%s/README.md", course->folder, lab)
+                     : text_of("%s/course/labs/%s/README.md", root, lab);
+
+    char error[1024], *heading = NULL;
+    size_t size;
+    char *text = text_file_read(path, "a lab's text", TEXT_BYTES_MAX, &size,
+                                error, sizeof(error));
+    if (text && text_begins_with(text, "# ")) {
+        text[strcspn(text, "\r\n")] = '\0';
+        char *decoded = text_as_utf8(text + 2);
+        heading = text_as_line(decoded);
+        free(decoded);
+    }
+
+    free(text);
+    free(path);
+    free(root);
+    return heading;
+}
 
 static void print_words(const json_t *lab, const char *member, const char *lead)
 {
@@ -58,8 +90,10 @@ static int cmd_labs(const struct options *options)
             course_has_folder(&course, name)) {
             json_object_set_new(lab, "parts", course_part_names(&course, name));
         }
-        printf("%-12s", name);
-        print_words(lab, "parts", " parts");
+        char *heading = heading_of(&course, name);
+        printf("%-12s%s%s", name, heading ? " " : "", heading ? heading : "");
+        print_words(lab, "parts", heading ? "; parts" : " parts");
+        free(heading);
         print_words(lab, "needs", "; needs");
         putchar('\n');
     }
@@ -76,9 +110,10 @@ static const struct option_row option_rows[] = OPT_LIST(
 const struct command command_labs = {
     .summary = "list the labs",
     .usage = "labs [LABS] [OPTIONS]",
-    .about = "Lists the labs in the order of the course, each with its parts "
-             "and the labs that it builds on. To start one:\n\n"
-             "  raftlab new --lab paxos mine",
+    .about =
+        "Lists the labs in the order of the course, each with its subject, its "
+        "parts and the labs that it builds on. To start one:\n\n"
+        "  raftlab new --lab paxos mine",
     .options = option_rows,
     .subject = SUBJECT_NONE,
     .output = OUTPUT_WRAPPED,

@@ -13,8 +13,8 @@ export XDG_CACHE_HOME=$scratch/cache
 root=$PWD cases=$PWD/tests/data/abd paxos=$PWD/course/labs/paxos/solution
 cd "$scratch" || exit 2
 
-shows 0 '^shardkv +parts shardkv; needs raft shardctrler$' labs
-counted labs "$(wc -l <"$out")" "$(find "$root/course/labs" -mindepth 1 -maxdepth 1 | wc -l)"
+shows 0 '^shardkv +A sharded key/value service; parts shardkv; needs raft shardctrler$' labs
+counted labs "$(wc -l <"$out")" "$(find "$root/course/labs" -mindepth 1 -maxdepth 1 -type d | wc -l)"
 rejects "there is no lab 'paxo'; labs: .* paxos" test --lab paxo
 shows 0 '^part peers +55 of +55' grade peers --lab paxos --seeds 1 --impl "$paxos/paxos.c"
 rejects "'TestViewFirst' belongs to the lab pb, but 'TestPaxosSingle' to paxos" test TestViewFirst TestPaxosSingle
@@ -29,14 +29,14 @@ expect 0 '^\{"name":"abd"\}$' jq -cn -L "$root/tools/kit" \
 
 # A lab that names no parts has those of its rubric, as the course has changed it.
 cp -R "$cases/course" parts
-shows 0 '^abd +parts basic hard$' labs --course parts
+shows 0 '^abd +Registers; parts basic hard$' labs --course parts
 for change in '"hard": null, "more": {"tests": [{"test": "hard"}]}|basic more' '"basic": null, "more": {"tests": []}|more'; do
     jq ".labs.abd = {parts: {${change%|*}}}" "$cases/course/course.json" >parts/course.json
-    shows 0 "^abd +parts ${change#*|}$" labs --course parts
+    shows 0 "^abd +Registers; parts ${change#*|}$" labs --course parts
 done
 jq '.labs.abd = "other.json"' "$cases/course/course.json" >parts/course.json
 echo '{"parts": [{"name": "all", "tests": [{"test": "abd"}]}]}' >parts/other.json
-shows 0 '^abd +parts all$' labs --course parts
+shows 0 '^abd +Registers; parts all$' labs --course parts
 
 thorough || facts_exit
 
@@ -143,6 +143,6 @@ cp "$(command -v bash)" cache/raftlab/a0/raftlab
 touch -d '1 hour ago' cache/raftlab/{a,b}[0-9] && touch -d '2 hours ago' cache/raftlab/a0
 echo >>c/labs/abd/tests/basic.c
 expect 0 'building' cache/raftlab/a0/raftlab -c '"$@"; exit' - "$lab" list --course c --lab abd
-counted programs "$(find cache/raftlab -mindepth 1 -maxdepth 1 | wc -l)" 9
+counted programs "$(find cache/raftlab -mindepth 1 -maxdepth 1 -type d | wc -l)" 9
 holds 'the running one is among them' test -e cache/raftlab/a0
 facts_end

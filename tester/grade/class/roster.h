@@ -8,6 +8,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* The order matters to download.c, which tries the last one first. From
+ * Gradescope on, the entries are folders; from GitHub on, their names depend on
+ * that of the download. */
 enum layout {
     LAYOUT_PLAIN,
     LAYOUT_CANVAS,

@@ -164,7 +164,7 @@ cp stored/course.json made/notes
 cp "$root/course/labs/raft/stages/raft.c" made/raft
 shows 1 '^raft/try-this.json is a copy of behind.json, which is hidden' "${check[@]}"
 has '^notes has the secret of a rubric'
-has '^raft/raft.c has, of tests/'
+has '^raft/raft.c has, of course/labs/raft/stages/'
 shows 2 'stored is not a handout' handout stored --check --course stored
 
 mv made/raft/try-this.json stored/students/raft && rm -r made

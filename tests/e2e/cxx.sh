@@ -196,7 +196,7 @@ json_has graded/student/report.json '.score == 5 and (.cxx_library | test("^libs
 # ---- members.hpp ----
 
 objcopy_renames=(--redefine-sym={raft_change=inner_change,raft_transfer=inner_transfer,raft_read=inner_read})
-ld -r -o full.o "$root"/build/plain/plugin/fullraft/*.o && objcopy "${objcopy_renames[@]}" full.o
+ld -r -o full.o "$root"/build/plain/plugin/course/labs/fullraft/solution/*.o && objcopy "${objcopy_renames[@]}" full.o
 holds 'members.cpp compiles' "$CXX" "${flags[@]}" -Werror -o full.so "$root/tests/plugins/cxx/members.cpp" full.o
 shows 0 '^3 passed' test TestMembersChangeIsCut TestTransferNeverAnswered TestReadsLateReply -j 1 --impl full.so
 

@@ -186,8 +186,8 @@ zip -qj made/raft/notes.docx solution/raft.c
 tar -czf made/raft/old.tar.gz solution
 zip -qj inner.zip staff/hidden/chain.json && tar -cf made/raft/outer.tar inner.zip
 zip -qj -P password made/raft/locked.zip solution/raft.c
-shows 1 '^raft/notes.docx/raft.c has, of tests/' handout made --check --course staff
-has '^raft/old.tar.gz/content/solution/raft.c has, of tests/'
+shows 1 '^raft/notes.docx/raft.c has, of course/labs/raft/stages/' handout made --check --course staff
+has '^raft/old.tar.gz/content/solution/raft.c has, of course/labs/raft/stages/'
 has '^raft/outer.tar/inner.zip/chain.json is a copy of chain.json'
 has '^raft/locked.zip is an archive that cannot be opened'
 

@@ -143,9 +143,9 @@ has 'restarts: not reached'
 
 # patched <name> <patch of tests/data/hunt>...: fullraft with these bugs.
 patched() {
-    mkdir "$1" && cp -r "$root/fullraft" "$1"
+    mkdir -p "$1/course/labs/fullraft" && cp -r "$root/course/labs/fullraft/solution" "$_"
     for each in "${@:2}"; do patch -s -p1 -d "$1" <"$root/tests/data/hunt/$each.patch"; done
-    holds "$1 is built" cc "${flags[@]}" -O0 -o "$1.so" "$1"/fullraft/*.c
+    holds "$1 is built" cc "${flags[@]}" -O0 -o "$1.so" "$1"/course/labs/fullraft/solution/*.c
 }
 patched sole sole-voter
 patched both sole-voter second-vote

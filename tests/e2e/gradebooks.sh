@@ -11,6 +11,9 @@ model=$PWD/tests/support/gradebooks.py
 
 tally "$model" "$lab" 1 1
 
+# At this seed, the ids of a platform agree with most student numbers by chance.
+tally "$model" "$lab" 8 1
+
 thorough || facts_exit
 tally "$model" "$lab" 2 "$(exhaustive && echo 20 || echo 4)"
 

@@ -190,41 +190,88 @@ static size_t agreement(const struct search *search, const json_t *numbers,
     return is_most && is_proven ? count : 0;
 }
 
-/* The kind that agrees best, borrowed from the search; or NULL. */
-static const char *kind_of(const struct search *search, size_t column)
+/* The kind of id with which a column agrees best. */
+struct column_match {
+    const char *kind; /* borrowed from the search; NULL: none */
+    size_t agreement;
+    json_t *numbers; /* see numbers_in() */
+};
+
+static struct column_match best_match(const struct search *search,
+                                      size_t column)
 {
-    const char *kind, *best = NULL;
-    json_t *owners, *numbers = numbers_in(search->table, column);
-    size_t most = 0;
+    struct column_match best = {.numbers = numbers_in(search->table, column)};
+    const char *kind;
+    json_t *owners;
 
     json_object_foreach(search->owners, kind, owners)
     {
-        size_t count = agreement(search, numbers, owners);
-        best = count > most ? kind : best;
-        most = count > most ? count : most;
+        size_t count = agreement(search, best.numbers, owners);
+        if (count > best.agreement) {
+            best.kind = kind;
+            best.agreement = count;
+        }
     }
-    json_decref(numbers);
     return best;
 }
 
 /* ---- The table ----------------------------------------------------------*/
 
-/* For each column, its kind or null. NULL: none has a kind. */
+static bool contradict(const struct column_match *a,
+                       const struct column_match *b)
+{
+    for (size_t row = 0; row < json_array_size(a->numbers); row++) {
+        const json_t *one = json_array_get(a->numbers, row),
+                     *other = json_array_get(b->numbers, row);
+        if (json_is_string(one) && json_is_string(other) &&
+            !json_equal(one, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A person has one id of a kind. If two columns give them different ones, the
+ * column that agrees less does so by chance; after a tie, either may. */
+static bool is_by_chance(const struct column_match *column,
+                         const struct column_match *all, size_t count)
+{
+    for (size_t k = 0; k < count; k++) {
+        if (all[k].kind && strcmp(all[k].kind, column->kind) == 0 &&
+            all[k].agreement >= column->agreement &&
+            contradict(&all[k], column)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* For each column, its kind or null. NULL: no column agrees with any kind. */
 static json_t *kinds_in(const struct search *search, const bool *other)
 {
-    json_t *kinds = json_array();
+    size_t count = search->table->columns;
+    struct column_match *all = lab_xcalloc(count + 1, sizeof(*all));
     bool has_any = false;
-    for (size_t k = 0; k < search->table->columns; k++) {
-        bool is_name = table_column_is(search->table, k, HEADINGS_OF_NAMES);
-        const char *kind = other[k] || is_name ? NULL : kind_of(search, k);
-        json_array_append_new(kinds, kind ? json_string(kind) : json_null());
-        has_any |= kind != NULL;
+    for (size_t k = 0; k < count; k++) {
+        if (!other[k] &&
+            !table_column_is(search->table, k, HEADINGS_OF_NAMES)) {
+            all[k] = best_match(search, k);
+        }
+        has_any |= all[k].kind != NULL;
     }
 
-    if (!has_any) {
-        json_decref(kinds);
+    json_t *kinds = has_any ? json_array() : NULL;
+    for (size_t k = 0; has_any && k < count; k++) {
+        bool is_id = all[k].kind && !is_by_chance(&all[k], all, count);
+        json_array_append_new(kinds,
+                              is_id ? json_string(all[k].kind) : json_null());
     }
-    return has_any ? kinds : NULL;
+
+    for (size_t k = 0; k < count; k++) {
+        json_decref(all[k].numbers);
+    }
+    free(all);
+    return kinds;
 }
 
 void same_ids_find(const struct roster *roster, struct table *table,

@@ -4,7 +4,8 @@
  * One student number is Gradescope's "sid", Canvas's "SIS User ID" and Moodle's
  * "ID number", while "ID" means something else on each platform. So the
  * headings do not decide. A column whose numbers agree for most people with an
- * id that the roster has is that id. */
+ * id that the roster has is that id, unless a column that agrees at least as
+ * well contradicts it. */
 #ifndef TESTER_GRADE_CLASS_SAME_IDS_H
 #define TESTER_GRADE_CLASS_SAME_IDS_H
 

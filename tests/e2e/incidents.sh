@@ -12,7 +12,7 @@ root=$PWD build=$PWD/build/plain
 . tests/support/facts.sh
 holds 'the patches apply' make -s -o raftlab incidents
 unset MAKEFLAGS MAKELEVEL CC SEEDS
-ln -s -t "$scratch" "$root"/{raftlab,build,tests,examples} && cd "$scratch" || exit 2
+ln -s -t "$scratch" "$root"/{raftlab,build,course,tests,examples} && cd "$scratch" || exit 2
 
 # ends <status> <arguments of raftlab...>
 ends() { shows "$1" '' "${@:2}"; }

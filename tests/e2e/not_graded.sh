@@ -37,7 +37,7 @@ damage() { echo '#include <absent.h>' >>"$1/raftapi/raftapi.h"; }
 
 damaged=$scratch/damaged
 mkdir "$damaged" && tools/manifest.sh handed-out | (cd build/include && xargs cp --parents -t "$damaged")
-cp -r "$lab" rubrics "$damaged" && damage "$damaged"
+cp -r "$lab" build/gen/rubrics "$damaged" && damage "$damaged"
 lab=$damaged/raftlab shows 2 '1 not graded' batch "$home/submission" "${terms[@]}" --out "$scratch/none"
 expect 0 '^raft,not graded,,5,,' cat "$scratch/none/grades.csv"
 

@@ -53,4 +53,5 @@ def page_of(header: Path) -> str:
     # A heading may not skip a level, so declarations before the first title are sections themselves.
     untitled, mark, titled = page.partition("\n## ")
     page = untitled.replace("\n### ", "\n## ") + mark + titled
-    return re.sub(r"(?<![\w/])docs/[\w-]+\.md", lambda name: f"[{name[0]}](../{name[0]})", page)
+    root = "../" * (len(header.parts) - 1)
+    return re.sub(r"(?<![\w/])docs/[\w-]+\.md", lambda manual: f"[{manual[0]}]({root}{manual[0]})", page)

@@ -43,13 +43,17 @@ def section(comment: str, below: str) -> str:
     return f"### `{name[1] or name[2]}`\n\n" + code(declared) + prose(comment) + code(rest)
 
 
+def name_of(header: Path) -> str:
+    """The name by which an #include finds it."""
+    return re.sub(r"^(lib|course/labs)/", "", str(header))
+
+
 def page_of(header: Path) -> str:
     """The first two lines of a header give its purpose and its layer."""
     parts = COMMENT.split(NOISE.sub("", header.read_text()))
     opening = re.sub(r"Layer: [^.]*\.", "", parts[1].partition(" - ")[2], count=1)
     parts[1] = " " + opening[:1].upper() + re.sub(r"(?m)^ \*  (?=\S)", " * ", opening[1:])
-    name = re.sub(r"^(lib|course/labs)/", "", str(header))  # as in an #include
-    page = f"# {name}\n\n" + "".join(map(section, parts[1::2], parts[2::2]))
+    page = f"# {name_of(header)}\n\n" + "".join(map(section, parts[1::2], parts[2::2]))
     # A heading may not skip a level, so declarations before the first title are sections themselves.
     untitled, mark, titled = page.partition("\n## ")
     page = untitled.replace("\n### ", "\n## ") + mark + titled

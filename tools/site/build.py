@@ -149,7 +149,7 @@ class Pages:
         *path, other_labs = self.path()
         tabs["Teach Raft"] = [*path, *tabs["Teach Raft"], other_labs]
         for title, headers in ("Headers for labs", self.lab_headers), ("Headers of libraries", self.headers[len(self.lab_headers):]):
-            tabs["Reference"].append({title: [self.entry(str(header), header) for header in headers]})
+            tabs["Reference"].append({title: [self.entry(api.name_of(header), header) for header in headers]})
         return [{name: entries} for name, entries in tabs.items()]
 
     def sections(self) -> Iterator[dict[str, Any]]:

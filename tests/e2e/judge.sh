@@ -29,7 +29,7 @@ fi
 
 # build <name> <arguments of the compiler...>
 build() {
-    ${CC:-cc} -std=c11 -D_GNU_SOURCE -I. -fPIC -shared -o "$scratch/$1.so" "${@:2}" || exit 2
+    ${CC:-cc} -std=c11 -D_GNU_SOURCE -Ibuild/include -fPIC -shared -o "$scratch/$1.so" "${@:2}" || exit 2
 }
 
 # ---- Honest runs -----------------------------------------------------------

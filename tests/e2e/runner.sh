@@ -391,11 +391,11 @@ a_source_that_names_a_stored_format_selects_the_samples_of_all_releases() {
 # ---- What a change selects ----
 
 enter_small_tree() {
-    mkdir -p "$case_folder"/tree/{tests/{e2e,unit/lib},lib/inner} && cd "$case_folder/tree" || exit 2
-    printf '# group: tools\n# covers: lib/*\n' >tests/e2e/top.sh
-    printf '# group: tools\n# covers: lib/inner\n# covers: **/*.md\n' >tests/e2e/inner.sh
+    mkdir -p "$case_folder"/tree/{tests/{e2e,unit/part},part/inner} && cd "$case_folder/tree" || exit 2
+    printf '# group: tools\n# covers: part/*\n' >tests/e2e/top.sh
+    printf '# group: tools\n# covers: part/inner\n# covers: **/*.md\n' >tests/e2e/inner.sh
     printf '# group: none\n' >tests/e2e/apart.sh
-    touch lib/a.c lib/inner/b.c tests/unit/lib/test_a.c
+    touch part/a.c part/inner/b.c tests/unit/part/test_a.c
     git init -q && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a || exit 2
 }
 
@@ -409,18 +409,18 @@ selects() {
 a_change_selects_the_stages_that_cover_it() {
     enter_small_tree
     selects '' true
-    selects 'check hashes plain-lib top' 'echo >lib/a.c'
-    selects 'check hashes inner plain-lib' 'echo >lib/inner/new.c'
-    selects 'check hashes inner plain-lib top' 'git mv lib/a.c lib/inner'
+    selects 'check hashes plain-part top' 'echo >part/a.c'
+    selects 'check hashes inner plain-part' 'echo >part/inner/new.c'
+    selects 'check hashes inner plain-part top' 'git mv part/a.c part/inner'
     selects 'check inner' 'echo >README.md'
     selects 'hashes top' 'echo >>tests/e2e/top.sh'
-    selects 'hashes plain-lib' 'echo >tests/unit/lib/test_a.c'
+    selects 'hashes plain-part' 'echo >tests/unit/part/test_a.c'
     selects 'check hashes' 'echo >>tests/e2e/apart.sh'
 }
 
 a_line_covers_never_takes_a_stage_away() {
     enter_small_tree
-    for path in lib/a.c other.c README.md tests/e2e/{top,apart}.sh tests/unit/lib/test_a.c; do
+    for path in part/a.c other.c README.md tests/e2e/{top,apart}.sh tests/unit/part/test_a.c; do
         echo >>"$path" && "$root/tools/changed.sh" HEAD >"$case_folder/before"
         printf '# group: tools\n# covers: %s\n' "$path" >tests/e2e/new.sh
         git add tests/e2e/new.sh && git -c user.name=a -c user.email=a@localhost commit -qm new

@@ -88,7 +88,7 @@ has_no 'members may change'
 
 # ---- For a shard that was not deleted, it is the requests about that shard
 
-plant_patch why/late-install-is-stored course/labs/{rsm,kvsrv1,shardkv1}/stages/*.c
+plant_patch why/late-install-is-stored "$root"/course/labs/{rsm,kvsrv1,shardkv1}/stages/*.c
 for kind in '' --lines; do
     read -ra flags < <("$lab" flags $kind)
     holds "it compiles $kind" "${CC:-cc}" "${flags[@]}" -iquote "$root" -DSTAGE=9 -w -o "late$kind.so" "$draft"/*.c

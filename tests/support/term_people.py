@@ -66,7 +66,7 @@ class Term:
         self.deadlines = [self.draw_deadline(k, [p for p in PEOPLE if k in stays[p]]) for k in range(len(PARTS))]
         for person in rng.sample(PEOPLE, 3):
             k = rng.choice(stays[person])
-            self.deadlines[k].corrections.append((person, rng.randint(lab_of(k).start, k), *rng.choice([("points", -2), ("score", 11)])))
+            self.deadlines[k].corrections.append((person, rng.randint(lab_of(k).start, k), *rng.choice([("points", -2), ("score", 5)])))
 
     def draw_deadline(self, k, people):
         """Person 0 is always punctual, and so is her team."""

@@ -18,7 +18,8 @@
  * kept becomes options->grade.kept_rubric, and replaces nothing else.
  *
  * A regrade gets the submissions as its first name. It is refused unless all of
- * its options are known and each path means one file that exists. An appeal
+ * its options are known, each path means one file that exists, and the download
+ * and the lists of people and times are as they were. An appeal
  * changes nothing and may not need every file, so it takes what it finds. */
 bool batch_command_recall_regrade(const struct command *command,
                                   struct options *options);
@@ -28,6 +29,10 @@ bool batch_command_recall_appeal(const struct command *command,
 /* Make --out if need be, and wait until no other batch writes there. This
  * process then holds it until it ends. False: one line says why it cannot. */
 bool batch_command_hold(const char *out);
+
+/* Did the batch of an appeal inherit from another? Its times and extensions are
+ * then not recalled. */
+bool batch_command_has_link(void);
 
 /* Say which options were added, if any were. */
 void batch_command_print(void);

@@ -82,8 +82,14 @@ extern const struct option_row impl_option[], jobs_option[], color_option[],
     state_option[], branch_option[], check_options[], run_options[],
     watch_options[], report_options[], suite_options[], story_options[],
     lines_option[], course_option[], own_tests_option[], rubric_options[],
-    terms_options[], records_options[], class_options[], fault_options[];
+    cage_option[], terms_options[], records_options[], class_options[],
+    fault_options[];
 extern const char about_names[], about_verdicts[], about_faults[];
+
+/* Store an option of a batch that names no file; the options borrow the value.
+ * False: one line was printed. */
+bool terms_option_store(const char *name, const char *value,
+                        struct options *options);
 
 struct command {
     const char *summary; /* for the overview */

@@ -172,10 +172,12 @@ static bool new_other(const char *folder, const struct options *options)
     char *quoted = text_for_shell(folder);
     if (ok && is_course) {
         char *program = text_for_shell(options->program);
-        printf("Edit %s/" COURSE_FILE ", and keep the folder from students: "
-               "it has your secrets.\nThen run: %s handout DEST "
-               "--course %s\n",
-               folder, program, quoted);
+        printf(
+            "Edit %s/" COURSE_FILE ", and keep the folder from students: "
+            "it has your secrets.\nThen run: %s handout DEST "
+            "--course %s\nAt each deadline, fill a folder in %s/" COURSE_UPLOADS
+            ", and run: %s term %s\n",
+            folder, program, quoted, folder, program, quoted);
         free(program);
     } else if (ok && options->new_protocol) {
         printf(

@@ -69,7 +69,7 @@ static bool read_class(struct reading *reading, const char *folder,
 {
     struct roster roster = {.layout = LAYOUT_PLAIN};
     size_t before = reading->submissions;
-    bool read = download_read(&roster, &(struct download){folder, NULL, false});
+    bool read = download_read(&roster, &(struct download){.path = folder});
     for (size_t i = 0; read && i < roster.student_count; i++) {
         const struct student *student = roster.students[i];
         bool is_plain = roster.layout == LAYOUT_PLAIN;

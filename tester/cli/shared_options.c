@@ -177,6 +177,11 @@ const struct option_row rubric_options[] = OPT_LIST(
                ", to ignore a course that lies here",
                OPT_FIELD(grade.rubric), OPT_GIVEN(grade.rubric_given)));
 
+const struct option_row cage_option[] = OPT_LIST(
+    OPT_WORD("--cage", "weak", weak_cage,
+             "grade even where no sandbox is available; the submission can "
+             "then read and delete your files"));
+
 const struct option_row terms_options[] = OPT_LIST(
     OPT_ALSO(rubric_options),
     OPT_WORD("--points", "classic", classic,
@@ -190,10 +195,8 @@ const struct option_row terms_options[] = OPT_LIST(
                OPT_GIVEN(search.states_given)),
     OPT_CUSTOM("--policy", "POLICY", store_policy,
                "how threads are scheduled (default mixed)"),
-    OPT_WORD("--cage", "weak", weak_cage,
-             "grade even where no sandbox is available; the submission can "
-             "then read and delete your files"),
-    OPT_ALSO(check_options), OPT_ALSO(verify_option), OPT_ALSO(jobs_option));
+    OPT_ALSO(cage_option), OPT_ALSO(check_options), OPT_ALSO(verify_option),
+    OPT_ALSO(jobs_option));
 
 static bool store_submitted(const struct option_row *row, const char *text,
                             struct options *options)
@@ -241,14 +244,11 @@ static bool store_encoding(const struct option_row *row, const char *text,
 const struct option_row records_options[] = OPT_LIST(
     OPT_CUSTOM("--submitted", "[PART=]WHEN", store_submitted,
                "apply deadlines (docs/deadlines.md). WHEN is a time such as "
-               "2027-02-01T23:59:00-05:00, a CSV file of names and times, or "
+               "2027-02-01T23:59:00-05:00, 'on time', a CSV file of names and "
+               "times, or "
                "Gradescope's submission_metadata.json. Repeat the option to "
                "give a part its own times",
                .repeats = true),
-    OPT_TEXT("--previous", "DIR", grade.previous,
-             "the --out folder of the deadline before. Each test's first "
-             "passing time, the extensions and the free late days carry over "
-             "from the whole term, and so do corrections that name a part"),
     OPT_CUSTOM("--extensions", "FILE", store_decisions,
                "a CSV file with the columns name, part, and days or until; "
                "repeat the option to apply several files",
@@ -266,6 +266,29 @@ const struct option_row records_options[] = OPT_LIST(
              "America/New_York"),
     OPT_TEXT("--dates", "ORDER", grade.dates,
              "dmy or mdy: how to read a date such as 2/1/2027"));
+
+bool terms_option_store(const char *name, const char *value,
+                        struct options *options)
+{
+    static const struct option_row list[] =
+        OPT_LIST(OPT_ALSO(terms_options), OPT_ALSO(records_options));
+    const struct option_row *rows[COMMAND_OPTIONS_MAX];
+    size_t count = command_options(&(struct command){.options = list}, rows);
+
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(rows[i]->name, name) == 0 && !option_names_file(rows[i])) {
+            if (rows[i]->given) {
+                *((bool *)options + rows[i]->given) = true;
+            }
+            return rows[i]->store(rows[i], value, options);
+        }
+    }
+
+    complain("the record has the option %s, which this raftlab does not know; "
+             "upgrade it",
+             name);
+    return false;
+}
 
 const struct option_row class_options[] = OPT_LIST(
     OPT_TEXT("--class", "FILE", grade.class_list,

@@ -6,8 +6,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "tester/grade/kept_rubric.h"
 #include "tester/grade/remarks.h"
 #include "tester/run/cage/sources.h"
+#include "tester/util/append.h"
 #include "tester/util/files.h"
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
@@ -39,19 +41,47 @@ char *earlier_keep_report(const char *out, const char *name)
     return moved ? to : NULL;
 }
 
-json_t *earlier_newest_report(const char *out, const char *name)
+/* All that may have a report on this submission, with the newest last. */
+static struct word_list folders_of(const char *out, const char *name)
 {
-    json_t *newest = NULL;
+    struct word_list folders = {NULL, 0};
     for (unsigned number = 1;; number++) {
-        char *path = text_of("%s/earlier/%s/%u/report.json", out, name, number);
-        json_t *report = file_json(path);
-        free(path);
-        if (!report) {
-            return newest;
+        char *path = text_of("%s/earlier/%s/%u", out, name, number);
+        if (access(path, F_OK) != 0) {
+            free(path);
+            break;
         }
-        json_decref(newest);
-        newest = report;
+        words_add(&folders, path);
     }
+
+    words_add(&folders, text_of("%s/removed/%s", out, name));
+    words_add(&folders, text_of("%s/reports/%s", out, name));
+    return folders;
+}
+
+json_t *earlier_find_report(const char *out, const char *name,
+                            bool (*fits)(const json_t *, const void *),
+                            const void *wanted, char **folder)
+{
+    struct word_list folders = folders_of(out, name);
+    json_t *found = NULL;
+    for (int i = folders.count; i-- > 0;) {
+        char *path = text_of("%s/report.json", folders.at[i]);
+        json_t *report = found ? NULL : file_json(path);
+        if (report && fits(report, wanted)) {
+            found = json_incref(report);
+            if (folder) {
+                *folder = lab_xstrdup(folders.at[i]);
+            }
+        }
+
+        json_decref(report);
+        free(path);
+        free((char *)folders.at[i]);
+    }
+
+    free(folders.at);
+    return found;
 }
 
 /* Search the folders so many levels below one, whose path it takes over. */
@@ -188,16 +218,35 @@ static bool copy_program(const char *to)
     return ok && copy("/proc/self", "exe", to, "raftlab");
 }
 
-bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash)
+/* A repaired scenario must not change what an earlier rubric means. */
+static bool keep_scenarios(const struct rubric *rubric, const char *out,
+                           const char *name)
+{
+    bool ok = true;
+    for (size_t i = 0; ok && i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (item->kind == ITEM_SCENARIO) {
+            char *copy = kept_rubric_scenario(name, item->tests[0]->name);
+            char *text = scenario_text_of(item->tests[0]);
+            ok = file_write(out, copy, bytes_of_text(text));
+            free(text);
+            free(copy);
+        }
+    }
+    return ok;
+}
+
+bool earlier_keep_terms(const struct terms *terms, const char *programs)
 {
     const char *out = terms->options.grade.out;
-    char *folder = text_of("%s/programs/%s", out, terms->build);
+    char *folder = text_of("%s/programs/%s", programs, terms->build);
     char *program = text_of("%s/raftlab", folder);
-    char *name = text_of("rubrics/%s.json", rubric_hash);
+    char *name = text_of("rubrics/%s.json", terms->hash.hex);
     json_t *rubric = rubric_expanded(&terms->rubric);
     json_object_del(rubric,
                     "secret"); /* more people read grades than rubrics */
-    bool ok = file_format(out, name, text_write_json, rubric) &&
+    bool ok = keep_scenarios(&terms->rubric, out, name) &&
+              file_format(out, name, text_write_json, rubric) &&
               (access(program, X_OK) == 0 || copy_program(folder));
     if (ok && chmod(program, 0755) != 0) { /* as on a FAT drive */
         remark(REMARK_INPUT, NULL, "cannot make %s executable: %s", program,

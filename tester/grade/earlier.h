@@ -11,9 +11,13 @@
  * path for the caller to free, or NULL. */
 char *earlier_keep_report(const char *out, const char *name);
 
-/* The report that was last moved there, which the caller owns. NULL: there is
- * none; nothing is printed. */
-json_t *earlier_newest_report(const char *out, const char *name);
+/* The newest report on a submission that fits, whether it is the present one or
+ * was replaced or set aside. The caller owns it, and frees *folder unless that
+ * argument is NULL. NULL: there is none; nothing is printed. */
+json_t *earlier_find_report(const char *out, const char *name,
+                            bool (*fits)(const json_t *report,
+                                         const void *wanted),
+                            const void *wanted, char **folder);
 
 /* Any present or earlier report with tests that has this "rubric_hash", in the
  * same way. */
@@ -29,9 +33,10 @@ bool earlier_replace_copy(const char *out, const char *name, const char *stem,
 bool earlier_set_aside(const char *out, const char *name);
 bool earlier_bring_back(const char *out, const char *name);
 
-/* Write the expanded rubric to OUT/rubrics/HASH.json, and copy this program
- * with its headers and its reference Raft to OUT/programs/BUILD/. */
-bool earlier_keep_terms(const struct terms *terms, const char *rubric_hash);
+/* Write the expanded rubric to OUT/rubrics/HASH.json, with copies of its
+ * scenarios. Copy this program with its headers and its reference Raft to
+ * programs/BUILD/ in the second folder. */
+bool earlier_keep_terms(const struct terms *terms, const char *programs);
 
 /* A list of all files in OUT/rubrics, which the caller owns. It prints nothing.
  */

@@ -9,11 +9,12 @@
  * The report itself must not depend on the machine. */
 #define GRADING_SPENT "spent.json"
 
-/* An earlier grade of the same sources by this program. */
+/* An earlier grade of the same sources. */
 struct earlier_grade {
     const json_t *report, *spent;
     const char *folder;
-    bool has_run; /* grading_run() sets it if these runs did not suffice */
+    bool is_final; /* no test runs; otherwise this program must have made it */
+    bool has_run;  /* grading_run() sets it if these runs did not suffice */
 };
 
 /* Grade --impl, print the sheet, and write --report and --out, where

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "tester/grade/earlier.h"
+#include "tester/grade/revision.h"
 #include "tester/run/setup/selection.h"
 #include "tester/util/text.h"
 
@@ -57,12 +58,26 @@ bool kept_rubric_is_named(const char *path, const char *hash)
 
 /* ---- Reading ------------------------------------------------------------*/
 
-/* A row has the absolute path that its scenario had then. If the course has
- * moved, the origin knows where a file of that name is now. */
-static void find_scenario(json_t *row, const struct rubric *origin)
+char *kept_rubric_scenario(const char *rubric, const char *scenario)
+{
+    int stem = (int)strlen(rubric) -
+               (text_ends_with(rubric, ".json") ? (int)strlen(".json") : 0);
+    return text_of("%.*s/%s", stem, rubric, text_base_name(scenario));
+}
+
+/* A row has the absolute path that its scenario had then. If that has no copy,
+ * and the course has moved, the origin knows where a file of that name is. */
+static void find_scenario(json_t *row, const char *rubric,
+                          const struct rubric *origin)
 {
     const char *path = member_text(row, "scenario");
-    if (path[0] != '/' || access(path, F_OK) == 0) {
+    char *copy = kept_rubric_scenario(rubric, path);
+    char *real = path[0] != '\0' ? realpath(copy, NULL) : NULL;
+    bool is_found = real || path[0] != '/' || access(path, F_OK) == 0;
+    member_set_text(row, "scenario", real);
+    free(real);
+    free(copy);
+    if (is_found) {
         return;
     }
 
@@ -77,7 +92,7 @@ static void find_scenario(json_t *row, const struct rubric *origin)
     }
 }
 
-static void complete(json_t *top, const struct rubric *origin)
+static void complete(json_t *top, const char *path, const struct rubric *origin)
 {
     if (origin->secret && !json_object_get(top, "secret")) {
         json_object_set_new(top, "secret", json_string(origin->secret));
@@ -86,7 +101,7 @@ static void complete(json_t *top, const struct rubric *origin)
     json_t *part, *row;
     for (size_t i = 0; (part = member_at(top, "parts", i)); i++) {
         for (size_t k = 0; (row = member_at(part, "tests", k)); k++) {
-            find_scenario(row, origin);
+            find_scenario(row, path, origin);
         }
     }
 }
@@ -130,7 +145,10 @@ bool kept_rubric_read(const struct options *options, struct rubric *rubric)
 
     json_t *top = rubric_load(path, "a rubric", "a JSON object", rubric->error,
                               sizeof(rubric->error));
-    complete(top, &origin);
+    complete(top, path, &origin);
+    if (top && options->term.definition) {
+        revision_apply(top, options, &origin);
+    }
     strcpy(rubric->zone, origin.zone);
     bool read = top && rubric_add_json(rubric, path, NULL, top);
     if (read) {
@@ -164,32 +182,13 @@ bool kept_rubric_check(const char *path, const char *hash_of_terms)
 
 /* ---- Its lab ------------------------------------------------------------*/
 
-/* The rubric that the course changes, or the one that it names in its place.
- * Unlike course_rubric(), this needs no program with the lab's tests. */
-static json_t *file_of_lab(const struct course *course, const char *lab)
-{
-    const char *named = json_string_value(json_object_get(course->labs, lab));
-    if (!named && !course_has_folder(course, lab)) {
-        return rubric_file_of_lab(lab);
-    }
-
-    char error[256];
-    char *path = !named ? text_of("%s/labs/%s/rubric.json", course->folder, lab)
-                 : named[0] == '/' ? lab_xstrdup(named)
-                                   : text_of("%s/%s", course->folder, named);
-    json_t *top =
-        rubric_load(path, "a rubric", "a JSON object", error, sizeof(error));
-    free(path);
-    return top;
-}
-
 /* Labs that share a rubric, such as kvsrv1 and lock, begin with different
  * parts. Later parts are those that a course is most likely to have changed. */
 static bool fits(const struct course *course, const char *lab,
                  const json_t *kept)
 {
     const json_t *changes = json_object_get(course->labs, lab);
-    json_t *file = file_of_lab(course, lab);
+    json_t *file = course_file_of_lab(course, lab);
     const json_t *titled = json_object_get(changes, "title") ? changes : file;
     const char *first = member_text(member_at(kept, "parts", 0), "name");
 

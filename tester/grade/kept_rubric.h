@@ -21,6 +21,10 @@ char *kept_rubric_path(const char *out, const char *hash);
 /* Is the file at this path named after that hash? */
 bool kept_rubric_is_named(const char *path, const char *hash);
 
+/* Where the kept rubric at a path has its copy of a scenario. The caller frees
+ * it. Batches before 0.10 made no such copies. */
+char *kept_rubric_scenario(const char *rubric, const char *scenario);
+
 /* Fill an empty rubric from options->grade.kept_rubric. The other options name
  * its origin, as for selection_rubric(). Free the rubric in any case. */
 bool kept_rubric_read(const struct options *options, struct rubric *rubric);

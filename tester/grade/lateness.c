@@ -58,8 +58,18 @@ static time_t longest_grant(const struct term *term, const char *member,
                             const struct item *item)
 {
     time_t longest = 0;
+    bool was_due = false;
     for (size_t number = 0; number <= term->now; number++) {
         const json_t *upload = upload_at(term, number);
+        if (!json_object_get(upload, member)) {
+            was_due |= lists(term, number, "due", item);
+            continue;
+        }
+
+        if (!was_due && lists(term, number, "due", item)) {
+            longest = MAX(longest, standing_get(upload, member, STANDING_DUE));
+            was_due = true;
+        }
         longest = MAX(longest, standing_get(upload, member, ""));
         for (const struct item *at = item; at;
              at = standing_due_with(term->rubric, at)) {
@@ -128,13 +138,9 @@ static time_t part_time(const struct term *term, size_t number,
 
 static struct own own_upload(const struct term *term, const struct item *item)
 {
-    /* A deadline may have several batches, such as one for each section. */
-    size_t first = term->now;
-    for (size_t number = 0; number < term->now; number++) {
-        if (lists(term, number, "due", item) &&
-            (first == term->now || was_handed_in(term, number))) {
-            first = number;
-        }
+    size_t first = 0;
+    while (!lists(term, first, "due", item)) {
+        first++;
     }
 
     struct own own = {first, first,
@@ -228,19 +234,12 @@ static int spend_free_days(const struct term *term, const struct own *own,
                            struct lateness *late, int *before)
 {
     const json_t *granted = standing_late_days(term->standing);
-    int all = granted ? (int)json_number_value(granted)
-                      : (int)term->rubric->late_days;
+    int left = granted ? (int)json_number_value(granted)
+                       : (int)term->rubric->late_days;
 
-    int left = all;
     for (size_t number = 0; number <= term->now; number++) {
-        const json_t *upload = upload_at(term, number);
         before[number] = left;
         left = spend_on_upload(term->rubric, own, late, number, left);
-
-        int recorded = json_object_get(upload, "late_days_left")
-                           ? (int)member_number(upload, "late_days_left")
-                           : all - (int)member_number(upload, "late_days_used");
-        left = recorded < 0 ? 0 : MIN(left, recorded);
     }
     return left;
 }

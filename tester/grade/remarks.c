@@ -33,8 +33,6 @@ static const struct kind {
     [REMARK_NOT_CARRIED] = {"not-carried", TOPIC_CHECK, WARNING, AS_LABEL},
     [REMARK_UNCLEAR_PERSON] = {"unclear-person", TOPIC_CHECK, FOR_STAFF,
                                UNNAMED},
-    [REMARK_STALE] = {"stale", TOPIC_CHANGE, WARNING, UNNAMED},
-    [REMARK_STALE_DAYS] = {"stale-days", TOPIC_CHECK, FOR_STAFF, UNNAMED},
 
     [REMARK_NO_SCORE] = {"no-score", TOPIC_CHECK, FOR_STAFF, AS_SUBJECT},
     [REMARK_NOT_RUN] = {"not-run", TOPIC_CHECK, FOR_STAFF, AS_SUBJECT},
@@ -46,8 +44,6 @@ static const struct kind {
                                AS_SUBJECT},
     [REMARK_NO_CAGE] = {"no-cage", TOPIC_CHECK, WARNING, UNNAMED},
     [REMARK_ABOVE_MAXIMUM] = {"above-maximum", TOPIC_CHECK, FOR_STAFF,
-                              AS_LABEL},
-    [REMARK_LOWERED_TOTAL] = {"lowered-total", TOPIC_CHECK, FOR_STAFF,
                               AS_LABEL},
     [REMARK_OWN_SCORE] = {"own-score", TOPIC_CHECK, FOR_STAFF, UNNAMED},
     [REMARK_PASSED_LATER] = {"passed-later", TOPIC_CHECK, FOR_STAFF,
@@ -62,6 +58,8 @@ static const struct kind {
 
     [REMARK_NOTE] = {"note", TOPIC_NOTE, PLAIN, UNNAMED},
 };
+
+static bool is_holding;
 
 json_t *remarks_all(void)
 {
@@ -127,7 +125,42 @@ static __attribute__((format(printf, 3, 0))) void add(enum remark_kind number,
     free(text);
 
     json_array_append_new(remarks_all(), added);
-    print(kind, submissions, member_text(added, "text"));
+    if (!is_holding) {
+        print(kind, submissions, member_text(added, "text"));
+    }
+}
+
+void remarks_hold(void)
+{
+    json_array_clear(remarks_all());
+    is_holding = true;
+}
+
+size_t remarks_print_news(const json_t *earlier)
+{
+    size_t old_count = 0;
+    const json_t *remark;
+    for (size_t i = 0; (remark = json_array_get(remarks_all(), i)); i++) {
+        const struct kind *kind = kinds;
+        while (kind < &kinds[REMARK_NOTE] &&
+               !member_is(remark, "code", kind->code)) {
+            kind++;
+        }
+
+        bool is_old = false;
+        for (size_t k = 0; !is_old && k < json_array_size(earlier); k++) {
+            is_old = json_equal(json_array_get(earlier, k), remark);
+        }
+
+        if (!is_old || kind == &kinds[REMARK_NO_SCORE] ||
+            member_is(remark, "topic", TOPIC_CHANGE)) {
+            print(kind, json_object_get(remark, "submissions"),
+                  member_text(remark, "text"));
+        } else {
+            old_count += member_is(remark, "topic", TOPIC_CHECK);
+        }
+    }
+    return old_count;
 }
 
 void remark(enum remark_kind kind, const char *submission, const char *format,

@@ -18,8 +18,6 @@ enum remark_kind {
     REMARK_NOT_LISTED,
     REMARK_NOT_CARRIED,
     REMARK_UNCLEAR_PERSON,
-    REMARK_STALE,
-    REMARK_STALE_DAYS,
 
     /* About one grade. */
     REMARK_NO_SCORE,
@@ -30,7 +28,6 @@ enum remark_kind {
     REMARK_OTHER_COMPILER,
     REMARK_NO_CAGE,
     REMARK_ABOVE_MAXIMUM,
-    REMARK_LOWERED_TOTAL,
     REMARK_OWN_SCORE,
     REMARK_PASSED_LATER,
     REMARK_FAULTY_TEST,
@@ -61,6 +58,14 @@ void remark(enum remark_kind kind, const char *submission, const char *format,
 void remark_on_several(enum remark_kind kind, const json_t *submissions,
                        const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+
+/* Begin a new list, whose remarks are not printed as they are added. */
+void remarks_hold(void);
+
+/* Print those of them that an earlier list, which may be NULL, lacks, and all
+ * that are about a submission without a score. Returns the number of the others
+ * that the staff should check. */
+size_t remarks_print_news(const json_t *earlier);
 
 /* The remarks so far, borrowed. Each has a "code", a "topic", a "text" of one
  * clean line, and the list of the "submissions" that it is about. */

@@ -59,6 +59,10 @@ void sheet_free(struct sheet *sheet);
 /* The runs of a mark have ended, after those of the part that it needs. */
 void sheet_settle(struct sheet *sheet, struct mark *mark);
 
+/* Fill in all marks from the runs of a report, whichever program made them. A
+ * test that the report lacks is left out of the total. */
+void sheet_restore(struct sheet *sheet, const json_t *report);
+
 /* The first mark of a part that keeps what needs this part from earning points;
  * NULL if there is none, or if part is NULL. */
 const struct mark *sheet_blocker(const struct sheet *sheet, const char *part);

@@ -143,8 +143,11 @@ void mark_restore(struct mark *mark, const json_t *row)
     mark->failed = (uint64_t)member_number(row, "failed");
     mark->not_applicable = (uint64_t)member_number(row, "not_applicable");
     mark->not_judged = (uint64_t)member_number(row, "not_judged");
-    bool is_whole = capping_read(&mark->capping, row);
-    LAB_ASSERT(is_whole);
+    if (!capping_read(&mark->capping, row)) { /* as up to version 0.8 */
+        mark->capping = (struct capping_runs){
+            json_object_get(row, cap_words[CAP_UNSAFE].word) != NULL,
+            json_object_get(row, cap_words[CAP_CRASH].word) != NULL};
+    }
     mark->stopped = member_flag(row, "stopped");
     mark->reused = true;
 }
@@ -390,20 +393,34 @@ json_t *sheet_report(const struct sheet *sheet)
     return report;
 }
 
-static void restore_all(struct sheet *sheet, const json_t *report)
+void sheet_restore(struct sheet *sheet, const json_t *report)
 {
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         struct mark *mark = &sheet->marks[i];
-        const json_t *row = member_at(report, "tests", i);
+        const json_t *row = element_with(json_object_get(report, "tests"),
+                                         "name", mark->item->name);
+        if (!row || member_flag(row, "lacks_runs")) {
+            sheet_skip(mark, MARK_NOT_RUN,
+                       "the staff no longer have these sources, so this test "
+                       "cannot run, and is not in the total");
+            json_object_set_new(mark->details, "lacks_runs", json_true());
+            mark->holds = true;
+            mark->possible = 0;
+            continue;
+        }
+
         mark_restore(mark, row);
         mark->waived = (uint64_t)member_number(row, "waived");
         mark->over_budget = member_flag(row, "over_budget");
         mark->lacks_code = member_flag(row, "lacks_code");
 
         if (member_is(row, "verdict", states[MARK_NOT_RUN])) {
-            sheet_skip(mark, MARK_NOT_RUN, "");
+            sheet_skip(mark, MARK_NOT_RUN, member_text(row, "why"));
+            mark->blocker = json_object_get(row, "blocked_by")
+                                ? sheet_blocker(sheet, mark->item->needs)
+                                : NULL;
         } else if (member_is(row, "verdict", states[MARK_NOT_CHECKED])) {
-            sheet_skip(mark, MARK_NOT_CHECKED, "");
+            sheet_skip(mark, MARK_NOT_CHECKED, member_text(row, "why"));
         } else {
             sheet_settle(sheet, mark);
         }
@@ -424,7 +441,7 @@ json_t *sheet_rescored(const struct rubric *rubric, const json_t *standing,
                rubric->count);
     sheet_init(&sheet, rubric, standing);
     sheet.opts_out = standing_is_awaited(report, ACCEPT_RACES);
-    restore_all(&sheet, report);
+    sheet_restore(&sheet, report);
 
     json_t *rescored = sheet_report(&sheet);
     sheet_free(&sheet);

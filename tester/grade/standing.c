@@ -68,10 +68,28 @@ const json_t *standing_late_days(const json_t *standing)
     return days;
 }
 
-bool standing_part_covers(const struct rubric *rubric, const char *part,
-                          const struct item *item)
+json_t *standing_tests_of_part(const struct rubric *rubric, const char *part)
 {
-    while (item && strcmp(item->part, part) != 0) {
+    json_t *tests = json_object();
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        if (strcmp(item->part, part) == 0 ||
+            (item->needs && strcmp(item->needs, part) == 0)) {
+            json_object_set_new(tests, item->name, json_true());
+        }
+    }
+    return tests;
+}
+
+bool standing_covers(const struct rubric *rubric, const json_t *correction,
+                     const struct item *item)
+{
+    const json_t *tests = json_object_get(correction, "tests");
+    if (tests) {
+        return member_flag(tests, item->name);
+    }
+
+    while (item && !member_is(correction, "part", item->part)) {
         item = standing_due_with(rubric, item);
     }
     return item != NULL;
@@ -84,10 +102,8 @@ bool standing_settles(const json_t *standing, const struct rubric *rubric,
     const json_t *correction;
     for (size_t i = 0; (correction = member_at(standing, "corrections", i));
          i++) {
-        does |=
-            json_object_get(correction, "score") &&
-            json_object_get(correction, "part") &&
-            standing_part_covers(rubric, member_text(correction, "part"), item);
+        does |= json_object_get(correction, "score") &&
+                standing_covers(rubric, correction, item);
     }
     return does;
 }
@@ -103,6 +119,16 @@ const json_t *standing_total_score(const json_t *standing)
         }
     }
     return total;
+}
+
+/* Students see this list, and the tests of a correction may be hidden ones. */
+static json_t *listed_corrections(const json_t *standing)
+{
+    json_t *list = json_deep_copy(json_object_get(standing, "corrections"));
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_object_del(json_array_get(list, i), "tests");
+    }
+    return list;
 }
 
 void standing_correct_with(const json_t *standing, json_t *report,
@@ -126,8 +152,8 @@ void standing_correct_with(const json_t *standing, json_t *report,
 
     /* What was decided about an earlier upload does not settle this one. */
     if (has_score || is_decided_here) {
-        json_object_set(report, "corrections",
-                        json_object_get(standing, "corrections"));
+        json_object_set_new(report, "corrections",
+                            listed_corrections(standing));
     }
     if (!has_score || !json_object_get(standing, "corrections")) {
         return;

@@ -9,6 +9,9 @@
 /* In place of a time: the platform only says that it was not late. */
 enum { STANDING_ON_TIME = 1 };
 
+/* In place of a part: the tests that are due with one upload. */
+#define STANDING_DUE "/due"
+
 /* A standing is a JSON object, so that it can be hashed. All of its members are
  * optional, and NULL is an empty one.
  *
@@ -21,22 +24,21 @@ enum { STANDING_ON_TIME = 1 };
  *     deadline     the one that this upload is for; else the rubric's last
  *     late_days    the free late days that it has, in place of the rubric's
  *     corrections  a list; each has a "reason", and "points", "score" or
- *                  "accept"; it may have a "part", and then be "inherited"
- *     uploads      a list with one for each earlier batch of the term
+ *                  "accept". It may have a "part", and then be "inherited". Its
+ *                  set of "tests" says what a score replaces; without one, that
+ *                  is the part and what is due with it, as before 0.10
+ *     uploads      a list with one for each earlier deadline of the term
  *     teams        a list with one for each team that this person has joined:
  *                  the "uploads" as they count for that team, and the number
  *                  of the "last" upload that the team has made together
  *
  * An earlier upload has the members from "submitted" to "late_days" that its
- * own batch gave it, except for "zone", and these:
+ * own deadline gave it, except for "zone", and these:
  *
- *     handed_in    true, unless that batch had nothing from these people
+ *     handed_in    true, unless that deadline had nothing from these people
  *     due, passed  objects with true for each item that it was the upload for,
  *                  and for each that it passed
  *     shares       for each item with partial credit, its share of the points
- *     late_days_used, late_days_left
- *                  one of them, if none of its items is graded now: the free
- *                  days that the lab had used by then, or those that remained
  */
 
 /* What makes a grade provisional until the staff accept it. */
@@ -69,9 +71,12 @@ const struct item *standing_due_with(const struct rubric *rubric,
 /* The latest "late_days" of the term, borrowed. NULL: the rubric's apply. */
 const json_t *standing_late_days(const json_t *standing);
 
-/* Is the item in that part, or due with it? */
-bool standing_part_covers(const struct rubric *rubric, const char *part,
-                          const struct item *item);
+/* The set of the items that are in a part or need it. The caller owns it. */
+json_t *standing_tests_of_part(const struct rubric *rubric, const char *part);
+
+/* Is this correction of a part about that item? */
+bool standing_covers(const struct rubric *rubric, const json_t *correction,
+                     const struct item *item);
 
 /* Does the "score" of a correction for a part replace this item's points? */
 bool standing_settles(const json_t *standing, const struct rubric *rubric,

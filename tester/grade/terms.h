@@ -14,12 +14,14 @@ struct terms {
     struct rubric rubric; /* only the items that the names select */
     struct rubric whole;  /* has nothing but its items before that selection */
     double more_work;     /* by how much the options may multiply it; >= 1 */
-    bool by_roles;      /* no lab was named: the plug-in says which it is for */
-    bool remembers;     /* the failure that it shows, as the last failure */
-    char build[40];     /* a hash of this program and its companions */
-    struct digest hash; /* of the rubric and the options */
+    bool by_roles;  /* no lab was named: the plug-in says which it is for */
+    bool remembers; /* the failure that it shows, as the last failure */
+    char build[40]; /* a hash of this program and its companions */
+    const char *program;        /* its name and version; borrowed */
+    struct digest hash;         /* of the rubric and the options */
     struct digest *runs_hashes; /* by item: of all that decides its runs */
     struct seal_key key;        /* with --seal */
+    json_t *course;             /* the content of its file; or NULL */
     char *course_key;           /* its path, if --course supplies it */
 };
 
@@ -30,6 +32,9 @@ extern const char *const terms_references[];
 /* Also checks that this machine can grade. Close them in any case. */
 bool terms_open(struct terms *terms, const struct options *options);
 void terms_close(struct terms *terms);
+
+/* The "build" of this program; static. */
+const char *terms_this_build(void);
 
 /* With by_roles, keep the items that a plug-in with these roles is for. */
 bool terms_fit(struct terms *terms, unsigned roles);

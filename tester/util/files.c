@@ -193,6 +193,34 @@ bool file_duplicate(const char *from, const char *folder, const char *name)
     return done;
 }
 
+bool folder_duplicate(const char *from, const char *to)
+{
+    struct listing folder = listing_of(lab_xstrdup(from));
+    bool ok = folder.count >= 0 || errno == ENOENT;
+    if (!ok) {
+        complain("cannot read %s: %s", from, strerror(errno));
+    }
+
+    for (int i = 0; ok && i < folder.count; i++) {
+        const char *name = folder.entries[i]->d_name;
+        char *old = text_of("%s/%s", from, name),
+             *new = text_of("%s/%s", to, name);
+        struct stat about;
+        if (name[0] != '.' && lstat(old, &about) == 0) {
+            ok = S_ISDIR(about.st_mode) ? folder_duplicate(old, new)
+                                        : file_duplicate(old, to, name);
+            if (S_ISREG(about.st_mode) && (about.st_mode & S_IXUSR) &&
+                !file_is_same(old, new)) {
+                chmod(new, about.st_mode); /* some drives have no modes */
+            }
+        }
+        free(new);
+        free(old);
+    }
+    listing_free(&folder);
+    return ok;
+}
+
 char *folder_temporary(const char *purpose)
 {
     const char *parent = getenv("TMPDIR");

@@ -81,6 +81,10 @@ int folder_hold(const char *path);
 /* Make a hard link, or else a copy, as folder/name; its folders are made. */
 bool file_duplicate(const char *from, const char *folder, const char *name);
 
+/* The same for each file below a folder that is not hidden, into another. A
+ * folder that does not exist is an empty one. */
+bool folder_duplicate(const char *from, const char *to);
+
 /* Make a new folder such as $TMPDIR/raftlab-PURPOSE.a1B2c3, and return its
  * path for the caller to free, or NULL. */
 char *folder_temporary(const char *purpose);

@@ -70,7 +70,8 @@ static const char *read_ordered_date(const char *at, const char *order,
     if (!order &&
         (year < 100 || (first <= 12 && second <= 12 && first != second))) {
         *flaw = "does not say whether the day or the month comes first; add "
-                "--dates dmy or --dates mdy";
+                "--dates dmy or --dates mdy, or \"dates\": \"dmy\" or \"mdy\" "
+                "in course.json";
         return NULL;
     }
     bool day_first = order ? order[0] == 'd' : first > 12;
@@ -257,7 +258,8 @@ const char *timestamp_parse(const char *text, struct time_hints hints,
     if (!hints.zone || read_offset(hints.zone, &offset)) {
         return *at ? bare_abbreviation
                    : "must come with its zone, as in -05:00; or name the zone, "
-                     "as in --zone America/New_York";
+                     "as in --zone America/New_York, or \"zone\" in "
+                     "course.json";
     }
     return in_named_zone(clock, hints.zone, at, when);
 }

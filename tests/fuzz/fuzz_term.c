@@ -4,9 +4,9 @@
  * again. Its people can be joined: a person found at another deadline leads
  * back to the same entry, so no two histories merge. Built by make fuzz. */
 #include "base/assert.h"
+#include "tester/grade/class/deadline_file.h"
 #include "tester/grade/class/download.h"
 #include "tester/grade/class/people.h"
-#include "tester/grade/class/term_file.h"
 #include "tester/grade/remarks.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -27,14 +27,14 @@ void remark(enum remark_kind kind, const char *submission, const char *format,
     abort();
 }
 
-static void check_rewriting(json_t *deadlines)
+static void check_rewriting(json_t *deadline)
 {
-    char error[TERM_ERROR_BYTES];
-    json_t *top =
-        json_pack("{s:s, s:O}", "format", TERM_FORMAT, "deadlines", deadlines);
+    char error[DEADLINE_ERROR_BYTES];
+    json_t *top = json_copy(deadline);
+    member_set_text(top, "format", DEADLINE_FORMAT);
     struct bytes text = bytes_formatted(text_write_json, top);
-    json_t *again = term_file_parse(text, error);
-    LAB_ASSERT(json_array_size(again) == json_array_size(deadlines));
+    json_t *again = deadline_file_parse(text, error);
+    LAB_ASSERT(json_object_size(again) == json_object_size(deadline));
 
     json_decref(again);
     bytes_free(&text);
@@ -54,7 +54,7 @@ static void check_people(const json_t *deadlines)
                 (people_find(people, then, last, &back) && back.index == i));
         }
 
-        if (people_doubt(people, i, &then) != DOUBT_NONE) {
+        if (people_doubt(people, now, &then) != DOUBT_NONE) {
             LAB_ASSERT(json_is_object(people_entry(people, then)));
         }
     }
@@ -63,14 +63,16 @@ static void check_people(const json_t *deadlines)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    char error[TERM_ERROR_BYTES];
-    json_t *deadlines = term_file_parse(bytes_of(data, size), error);
-    LAB_ASSERT(!deadlines == (error[0] != '\0'));
+    char error[DEADLINE_ERROR_BYTES];
+    json_t *deadline = deadline_file_parse(bytes_of(data, size), error);
+    LAB_ASSERT(!deadline == (error[0] != '\0'));
 
-    if (deadlines) {
-        check_rewriting(deadlines);
-        check_people(deadlines);
+    if (deadline) {
+        json_t *twice = json_pack("[O, O]", deadline, deadline);
+        check_rewriting(deadline);
+        check_people(twice);
+        json_decref(twice);
     }
-    json_decref(deadlines);
+    json_decref(deadline);
     return 0;
 }

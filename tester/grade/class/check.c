@@ -82,3 +82,50 @@ int batch_check(struct terms *terms, const struct records *records)
            : good < count ? STATUS_FAILED
                           : STATUS_PASSED;
 }
+
+/* ---- The wrong download ---------------------------------------------------*/
+
+/* Count those of every so many submissions that lack the lab's code and have
+ * another's. *lab becomes the name of such a lab, for the caller to free. */
+static size_t count_strays(const struct terms *terms,
+                           const struct roster *roster, size_t step, char **lab)
+{
+    struct assignment assignment = assignment_of(&terms->rubric);
+    size_t count = 0;
+    for (size_t i = 0; i < roster->student_count; i += step) {
+        struct submission submission;
+        if (submission_read(&submission, roster->students[i]->path,
+                            &assignment) &&
+            json_object_get(submission.account, "other_lab")) {
+            free(*lab);
+            *lab = lab_xstrdup(member_text(submission.account, "other_lab"));
+            count++;
+        }
+        submission_free(&submission);
+    }
+    return count;
+}
+
+/* Reading a large class takes seconds, so a sample comes first. */
+bool batch_is_of_lab(const struct terms *terms, const struct roster *roster,
+                     const char *path)
+{
+    enum { SAMPLE = 16 };
+    char *lab = NULL;
+    size_t step = 1 + roster->student_count / SAMPLE;
+    size_t count = count_strays(terms, roster, step, &lab);
+    count =
+        count > 0 && step > 1 ? count_strays(terms, roster, 1, &lab) : count;
+
+    bool is = 2 * count <= roster->student_count;
+    if (!is) {
+        complain("%zu of the %zu uploads in %s have no code of this lab, but "
+                 "some of the lab %s; %s",
+                 count, roster->student_count, path, lab,
+                 terms->options.term.deadline
+                     ? "move that download to the folder of its own deadline"
+                     : "name their lab with --lab");
+    }
+    free(lab);
+    return is;
+}

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "tester/grade/class/matching.h"
-#include "tester/grade/class/staff_rows.h"
+#include "tester/grade/class/resubmissions.h"
 #include "tester/grade/points.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
@@ -13,9 +13,9 @@
 #include "tester/util/text.h"
 
 /* A row is an object with its "correction" (standing.h), the "standing" to
- * which that belongs, and its "place" and "label" for messages. Its "target" is
- * the same for the same standing and part, and its "subject" if the reason is
- * the same too. */
+ * which that belongs, and its "place" and "label" for messages. Its "holder" is
+ * the same for the same standing, its "target" if the part is the same too, and
+ * its "subject" if the reason is as well. */
 
 /* ---- One row ------------------------------------------------------------*/
 
@@ -63,6 +63,7 @@ static void add_row(const struct reading *r, bool is_personal,
     char *target = text_of("%s\n%s", holder, member_text(correction, "part"));
     char *subject = text_of("%s\n%s\n%s", target,
                             member_text(correction, "accept"), reason);
+    json_object_set_new(row, "holder", text_json(holder));
     json_object_set_new(row, "target", text_json(target));
     json_object_set_new(row, "subject", text_json(subject));
     json_array_append_new(r->collected, row);
@@ -74,16 +75,40 @@ static void add_row(const struct reading *r, bool is_personal,
     free(holder);
 }
 
+/* Without a tag, an acceptance is about the first code that was graded. */
+static bool is_about_upload(const struct reading *r, const char *word,
+                            const char *tag)
+{
+    const struct student *student =
+        r->tables->roster->people[r->person]->student;
+    bool is = tag ? tag_fits(tag, student)
+                  : !student || !member_flag(student->facts, "is_resubmission");
+
+    if (!is && student) {
+        remark(REMARK_NOT_CARRIED, student->name,
+               "%s:%d accepts another upload; to accept the present one, write "
+               "\"%s" TAG_FOR "%s\" there",
+               r->table.path, table_line(&r->table, r->row), word,
+               member_text(student->facts, "tag"));
+    }
+    return is;
+}
+
 /* It concerns the code, and so the whole team. */
-static bool read_acceptance(const struct reading *r, const char *cell,
+static bool read_acceptance(const struct reading *r, char *cell,
                             const char *reason)
 {
+    const char *tag = tag_cut(cell);
     for (const char *const *word = acceptance_words; *word; word++) {
-        if (strcasecmp(cell, *word) == 0) {
+        if (strcasecmp(cell, *word) != 0) {
+            continue;
+        }
+
+        if (is_about_upload(r, *word, tag)) {
             add_row(r, false,
                     json_pack("{s:s, s:s}", "reason", reason, "accept", *word));
-            return true;
         }
+        return true;
     }
 
     return table_complain(
@@ -95,8 +120,8 @@ static bool read_acceptance(const struct reading *r, const char *cell,
         acceptance_words[ACCEPT_UNDECIDED]);
 }
 
-/* The points of all tests that a score of this row replaces, now or in a later
- * batch. A rubric that a batch has kept may lack the part, which sets no limit.
+/* The points of all tests that a score of this row replaces, now or later. A
+ * rubric that a batch has kept may lack the part, which sets no limit.
  */
 static double maximum_of(const struct reading *r)
 {
@@ -105,8 +130,7 @@ static double maximum_of(const struct reading *r)
     double maximum = 0;
     bool has_any = false;
     for (size_t i = 0; i < rubric->count; i++) {
-        if (r->part[0] == '\0' ||
-            standing_part_covers(rubric, r->part, &rubric->items[i])) {
+        if (!r->part[0] || member_flag(r->tests, rubric->items[i].name)) {
             maximum += rubric->items[i].points;
             has_any = true;
         }
@@ -138,11 +162,12 @@ static bool read_amount(const struct reading *r, const char *cell,
     json_t *correction = json_pack("{s:s}", "reason", reason);
     member_set_number(correction, is_score ? "score" : "points", number);
     member_set_text(correction, "part", r->part);
+    json_object_set(correction, "tests", r->tests);
     add_row(r, corrects_member(r), correction);
     return true;
 }
 
-static bool read_row(struct reading *r)
+bool corrections_collect(struct reading *r)
 {
     const struct table *table = &r->table;
     char *points = reading_cell(r, table_column(table, "points"));
@@ -173,6 +198,17 @@ static bool read_row(struct reading *r)
 }
 
 /* ---- One file -----------------------------------------------------------*/
+
+/* Before 0.10, a row covered only the tests that were due with its part. */
+static bool read_row(struct reading *r)
+{
+    r->tests = r->part[0] && !r->table.is_old
+                   ? standing_tests_of_part(r->tables->whole, r->part)
+                   : NULL;
+    bool ok = corrections_collect(r);
+    json_decref(r->tests);
+    return ok;
+}
 
 static bool has_headings(struct reading *r)
 {
@@ -259,23 +295,41 @@ static bool agrees_with_earlier(json_t *totals, const json_t *earlier)
     return true;
 }
 
-/* `scores` has, for each target, the row that has set its score. */
+size_t corrections_shared_tests(const json_t *one, const json_t *other)
+{
+    const char *name;
+    json_t *value, *tests = json_object_get(one, "tests");
+    size_t count = 0;
+    json_object_foreach(tests, name, value)
+    {
+        count += json_object_get(json_object_get(other, "tests"), name) != NULL;
+    }
+    return count;
+}
+
+/* `scores` has, for each holder, a list of the rows that have set a score. */
 static bool sets_no_second_score(json_t *row, json_t *scores)
 {
-    if (!json_object_get(json_object_get(row, "correction"), "score")) {
+    const json_t *correction = json_object_get(row, "correction"), *earlier;
+    const char *holder = member_text(row, "holder");
+    if (!json_object_get(correction, "score")) {
         return true;
     }
 
-    const json_t *earlier = json_object_get(scores, member_text(row, "target"));
-    if (earlier) {
-        complain("%s: %s already sets the score of '%s'; remove one of the two "
-                 "rows",
-                 member_text(row, "place"), member_text(earlier, "place"),
-                 member_text(row, "label"));
-        return false;
+    for (size_t i = 0; (earlier = member_at(scores, holder, i)); i++) {
+        if (member_is(earlier, "target", member_text(row, "target")) ||
+            corrections_shared_tests(
+                correction, json_object_get(earlier, "correction")) > 0) {
+            complain("%s: %s already sets the score of '%s'; remove one of the "
+                     "two rows",
+                     member_text(row, "place"), member_text(earlier, "place"),
+                     member_text(row, "label"));
+            return false;
+        }
     }
 
-    json_object_set(scores, member_text(row, "target"), row);
+    json_object_update_missing_new(scores, json_pack("{s:[]}", holder));
+    json_array_append(json_object_get(scores, holder), row);
     return true;
 }
 
@@ -306,6 +360,15 @@ static bool merge_file(const json_t *rows, json_t *earlier, json_t *scores)
 
     json_decref(own_scores);
     json_object_update_missing_new(earlier, totals);
+    return ok;
+}
+
+bool corrections_apply(const json_t *collected)
+{
+    json_t *earlier = json_object(), *scores = json_object();
+    bool ok = merge_file(collected, earlier, scores);
+    json_decref(scores);
+    json_decref(earlier);
     return ok;
 }
 

@@ -1,4 +1,4 @@
-/* deadline.c - describes one batch for the record of its term.
+/* deadline.c - describes the class at one deadline.
  * Layer: tester/grade/class. See deadline.h. */
 #include "tester/grade/class/deadline.h"
 
@@ -9,78 +9,9 @@
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/layouts.h"
 #include "tester/grade/status.h"
-#include "tester/util/hash.h"
 #include "tester/util/text.h"
-#include "tester/util/timestamp.h"
 
 /* ---- The terms ----------------------------------------------------------*/
-
-static bool has_element(const json_t *list, const json_t *value)
-{
-    bool has = false;
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        has |= json_equal(json_array_get(list, i), value);
-    }
-    return has;
-}
-
-static void add_once(json_t *list, json_t *value)
-{
-    if (!has_element(list, value)) {
-        json_array_append(list, value);
-    }
-    json_decref(value);
-}
-
-/* Free days do not depend on what passes, so tests that are due alike share one
- * element. */
-void deadline_add_schedule(json_t *deadline, const json_t *expanded)
-{
-    const json_t *part, *row;
-    json_t *schedule = json_array();
-    for (size_t i = 0; (part = member_at(expanded, "parts", i)); i++) {
-        for (size_t k = 0; (row = member_at(part, "tests", k)); k++) {
-            json_t *tests =
-                json_pack("{s:s}", "part", member_text(part, "name"));
-            members_copy(tests, row,
-                         (const char *[]){"needs", "late_penalty", NULL});
-
-            time_t due;
-            if (timestamp_read(member_text(row, "deadline"), &due)) {
-                member_set_number(tests, "deadline", (double)due);
-            }
-            add_once(schedule, tests);
-        }
-    }
-
-    json_object_set_new(deadline, "schedule", schedule);
-    members_copy(deadline, expanded,
-                 (const char *[]){"late_days", "grace_minutes", NULL});
-}
-
-/* The lab has more tests and parts than those that are graded now. */
-static void add_lab(json_t *deadline, const struct rubric *rubric)
-{
-    json_t *tests = json_object(), *parts = json_array();
-    for (void *at = json_object_iter(rubric->named); at;
-         at = json_object_iter_next(rubric->named, at)) {
-        if (!strchr(json_object_iter_key(at),
-                    '/')) { /* the path of a scenario */
-            json_object_set_new(tests, json_object_iter_key(at), json_true());
-        }
-    }
-
-    const json_t *part;
-    for (size_t i = 0; i < json_array_size(rubric->documents); i++) {
-        const json_t *document = json_array_get(rubric->documents, i);
-        for (size_t k = 0; (part = member_at(document, "parts", k)); k++) {
-            add_once(parts, json_string(member_text(part, "name")));
-        }
-    }
-
-    json_object_set_new(deadline, "lab_tests", tests);
-    json_object_set_new(deadline, "lab_parts", parts);
-}
 
 json_t *deadline_of_terms(const struct terms *terms)
 {
@@ -91,107 +22,41 @@ json_t *deadline_of_terms(const struct terms *terms)
         json_pack("{s:s, s:o, s:o, s:o}", "rubric_hash", terms->hash.hex,
                   "names", names, "parts", parts, "tests", tests);
 
+    member_set_text(deadline, "name", options->term.deadline);
     member_set_text(deadline, "lab", terms->lab);
+    member_set_number(deadline, "late_days", (double)rubric->late_days);
     member_set_text(deadline, "zone", options->grade.zone);
     for (int i = 0; i < options->name_count; i++) {
         json_array_append_new(names, text_json(options->names[i]));
     }
     for (size_t i = 0; i < rubric->count; i++) {
-        add_once(parts, json_string(rubric->items[i].part));
+        const char *part = rubric->items[i].part;
+        if (i == 0 || strcmp(part, rubric->items[i - 1].part) != 0) {
+            json_array_append_new(parts, json_string(part));
+        }
         member_set_text(tests, rubric->items[i].name, rubric->items[i].part);
     }
-    add_lab(deadline, rubric);
-
-    json_t *expanded = rubric_expanded(rubric);
-    deadline_add_schedule(deadline, expanded);
-    json_decref(expanded);
     return deadline;
-}
-
-/* Two labs may call their parts alike, so the tests decide where a rubric does
- * not name its lab. */
-bool deadline_is_of_lab(const json_t *earlier, const json_t *deadline)
-{
-    if (json_object_get(earlier, "lab") && json_object_get(deadline, "lab")) {
-        return member_is(earlier, "lab", member_text(deadline, "lab"));
-    }
-
-    const char *name;
-    json_t *part, *tests = json_object_get(earlier, "tests");
-    const json_t *known = json_object_get(deadline, "lab_tests"), *own;
-    json_object_foreach(tests, name, part)
-    {
-        for (size_t i = 0; json_object_get(known, name) &&
-                           (own = member_at(deadline, "lab_parts", i));
-             i++) {
-            if (strcasecmp(json_string_value(own), json_string_value(part)) ==
-                0) {
-                return true;
-            }
-        }
-    }
-
-    /* A rubric may have only scenarios, and a copied grades.csv names no test.
-     */
-    return !tests || json_equal(tests, json_object_get(deadline, "tests"));
-}
-
-bool deadline_agrees_with(const json_t *deadline, const json_t *earlier)
-{
-    bool does = member_number(deadline, "late_days") ==
-                    member_number(earlier, "late_days") &&
-                member_number(deadline, "grace_minutes") ==
-                    member_number(earlier, "grace_minutes");
-
-    const json_t *tests, *schedule = json_object_get(deadline, "schedule");
-    for (size_t i = 0; (tests = member_at(earlier, "schedule", i)); i++) {
-        for (size_t k = 0; k < json_array_size(schedule); k++) {
-            const json_t *own = json_array_get(schedule, k);
-            does &= !member_is(own, "part", member_text(tests, "part")) ||
-                    has_element(schedule, tests);
-        }
-    }
-    return does;
-}
-
-static void mark_links(const json_t *follows, bool *reached, size_t count)
-{
-    for (size_t i = 0; i < json_array_size(follows); i++) {
-        size_t number =
-            (size_t)member_number(json_array_get(follows, i), "deadline");
-        LAB_ASSERT(number < count);
-        reached[number] = true;
-    }
-}
-
-bool *deadline_ancestors(const json_t *deadlines, const json_t *follows)
-{
-    size_t count = json_array_size(deadlines);
-    bool *reached = lab_xcalloc(count + 1, sizeof(bool));
-    mark_links(follows, reached, count);
-    for (size_t i = count; i-- > 0;) {
-        if (reached[i]) {
-            mark_links(json_object_get(json_array_get(deadlines, i), "follows"),
-                       reached, i);
-        }
-    }
-    return reached;
 }
 
 /* ---- The class ----------------------------------------------------------*/
 
+static const char *const inputs[] = {"submitted",  "until",     "extension",
+                                     "extra_days", "late_days", "corrections",
+                                     NULL};
+
+static const char *const facts[] = {
+    "content",         "file",          "tag", "sources_hash",
+    "is_resubmission", "platform_time", NULL};
+
 static json_t *inputs_of(const json_t *standing)
 {
-    static const char *const members[] = {"submitted", "until",
-                                          "extension", "extra_days",
-                                          "late_days", "corrections"};
-    json_t *inputs = json_object();
-    for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++) {
-        json_object_set_new(
-            inputs, members[i],
-            json_deep_copy(json_object_get(standing, members[i])));
-    }
-    return inputs;
+    json_t *shared = json_object();
+    members_copy(shared, standing, inputs);
+
+    json_t *copy = json_deep_copy(shared);
+    json_decref(shared);
+    return copy;
 }
 
 static json_t *entry_of(const struct person *person)
@@ -200,6 +65,10 @@ static json_t *entry_of(const struct person *person)
     member_set_text(entry, "name", person->name[0] ? person->name : person->id);
     member_set_text(entry, "submission",
                     person->student ? person->student->name : NULL);
+    member_set_text(entry, "id", person->id);
+    if (person->book_row != 0) {
+        member_set_number(entry, "book_row", (double)person->book_row);
+    }
     if (person->is_team) {
         json_object_set_new(entry, "is_team", json_true());
     }
@@ -217,8 +86,10 @@ void deadline_set_class(json_t *deadline, const struct roster *roster)
     json_t *uploads = json_object(), *people = json_array();
     for (size_t i = 0; i < roster->student_count; i++) {
         const struct student *student = roster->students[i];
-        json_object_set_new(uploads, student->name,
-                            inputs_of(student->standing));
+        json_t *upload = inputs_of(student->standing);
+        members_copy(upload, student->facts, facts);
+        member_set_text(upload, "canvas_file", student->upload);
+        json_object_set_new(uploads, student->name, upload);
     }
     for (size_t i = 0; i < roster->people_count; i++) {
         json_array_append_new(people, entry_of(roster->people[i]));
@@ -226,19 +97,81 @@ void deadline_set_class(json_t *deadline, const struct roster *roster)
 
     json_object_set_new(deadline, "uploads", uploads);
     json_object_set_new(deadline, "people", people);
+    member_set_text(deadline, "layout", layout_name(roster->layout));
     if (layout_id_kind(roster->layout) != ID_KINDS) {
         member_set_text(deadline, "platform", layout_name(roster->layout));
     }
 }
 
-void deadline_add_result(json_t *deadline, const char *submission,
-                         const json_t *summary)
+char *deadline_sources(const json_t *upload, const char *sources)
+{
+    const char *content = member_text(upload, "content");
+    const char *file = member_text(upload, "file");
+    return content[0] == '\0' ? lab_xstrdup("")
+                              : text_of("%s/%s%s%s", sources, content,
+                                        file[0] ? "/" : "", file);
+}
+
+static void get_upload(const json_t *upload, const char *name,
+                       const char *sources, struct roster *roster)
+{
+    char *path = deadline_sources(upload, sources);
+    struct student *student = roster_add_student(roster, name, path);
+    free(path);
+
+    json_object_update_new(student->standing, inputs_of(upload));
+    members_copy(student->facts, upload, facts);
+    if (json_object_get(upload, "canvas_file")) {
+        student->upload = lab_xstrdup(member_text(upload, "canvas_file"));
+    }
+}
+
+void deadline_get_class(const json_t *deadline, const char *sources,
+                        struct roster *roster)
+{
+    const char *name;
+    json_t *upload, *uploads = json_object_get(deadline, "uploads");
+    json_object_foreach(uploads, name, upload)
+    {
+        get_upload(upload, name, sources, roster);
+    }
+    roster_sort(roster);
+
+    const json_t *entry;
+    for (size_t i = 0; (entry = member_at(deadline, "people", i)); i++) {
+        struct person *person = roster_add_person(
+            roster, roster_find(roster, member_text(entry, "submission")),
+            member_text(entry, "name"), member_text(entry, "id"));
+        person->is_team = member_flag(entry, "is_team");
+        person->book_row = (size_t)member_number(entry, "book_row");
+        json_object_update_new(person->standing,
+                               inputs_of(json_object_get(entry, "own")));
+    }
+
+    /* As from a class list, other ids come after everybody's first one. */
+    for (size_t i = 0; (entry = member_at(deadline, "people", i)); i++) {
+        roster->people[i]->is_listed = true;
+        roster_learn(roster, i, entry);
+    }
+
+    for (enum layout layout = 0; layout < LAYOUTS; layout++) {
+        if (member_is(deadline, "layout", layout_name(layout))) {
+            roster->layout = layout;
+        }
+    }
+}
+
+/* ---- Results --------------------------------------------------------------*/
+
+void deadline_add_outcome(json_t *deadline, const char *submission,
+                          const json_t *summary)
 {
     json_t *upload =
         json_object_get(json_object_get(deadline, "uploads"), submission);
     LAB_ASSERT(upload);
 
     member_set_text(upload, "status", member_text(summary, "status"));
+    members_copy(upload, summary, (const char *[]){"sources_hash", NULL});
     json_object_update(upload, json_object_get(summary, "outcome"));
     if (grade_status_of(summary) == GRADE_NOT_GRADED &&
         !json_object_get(summary, "score")) {
@@ -246,15 +179,17 @@ void deadline_add_result(json_t *deadline, const char *submission,
     }
 }
 
-/* Its place in a record is no part of it. */
-void deadline_finish(json_t *deadline)
+void deadline_add_result(json_t *deadline, size_t person, const json_t *row)
 {
-    json_t *content = json_copy(deadline);
-    json_object_del(content, "batch");
-    json_object_del(content, "follows");
-    json_object_del(content, "fingerprint");
-    member_set_text(deadline, "fingerprint", hash_json(content).text);
-    json_decref(content);
+    json_t *result = json_object();
+    members_copy(result, row,
+                 (const char *[]){"score", "parts", "late_days_left", NULL});
+    member_set_text(result, "deadline",
+                    json_object_get(row, "kept_from")
+                        ? member_text(row, "kept_from")
+                        : member_text(deadline, "name"));
+    json_object_set_new(member_at(deadline, "people", person), "result",
+                        result);
 }
 
 const json_t *deadline_upload_of(const json_t *deadline, const json_t *person)

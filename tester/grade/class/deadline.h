@@ -1,9 +1,10 @@
-/* deadline.h - describes one batch for the record of its term.
+/* deadline.h - describes the class at one deadline, as a JSON object.
  * Layer: tester/grade/class. Not thread-safe; nothing blocks or fails. The
  * members: docs/reports.md, "The record of a term".
  *
- * A deadline holds the batch's own inputs and the results of its tests. It has
- * no score and nothing inherited, so a change elsewhere cannot outdate it. */
+ * On disk (deadline_file.h), a deadline of a term holds only who handed in what
+ * and when. While the term is graded, it also gets the staff's decisions, the
+ * outcome of each upload, and each person's "result", for the later ones. */
 #ifndef TESTER_GRADE_CLASS_DEADLINE_H
 #define TESTER_GRADE_CLASS_DEADLINE_H
 
@@ -13,31 +14,28 @@
 /* A deadline with these terms, and no people yet. The caller owns it. */
 json_t *deadline_of_terms(const struct terms *terms);
 
-/* Add when the tests of an expanded rubric are due, and what lateness costs. */
-void deadline_add_schedule(json_t *deadline, const json_t *expanded);
-
 /* Set its people, in the order of the roster, and copy their standings. These
  * must not have inherited anything yet. */
 void deadline_set_class(json_t *deadline, const struct roster *roster);
 
-/* Add how a submission has fared, from its summary (summary.h). */
-void deadline_add_result(json_t *deadline, const char *submission,
-                         const json_t *summary);
+/* The reverse, into an empty roster. `sources` is the folder with a copy of
+ * each upload, under the hash of its content. */
+void deadline_get_class(const json_t *deadline, const char *sources,
+                        struct roster *roster);
 
-/* Set its "fingerprint", once all of that is known. */
-void deadline_finish(json_t *deadline);
+/* The path of an upload's copy in that folder, or "" if it has none. The caller
+ * frees it. */
+char *deadline_sources(const json_t *upload, const char *sources);
+
+/* Add how a submission has fared, from its summary (summary.h). */
+void deadline_add_outcome(json_t *deadline, const char *submission,
+                          const json_t *summary);
+
+/* Set the "result" of a person from their row (outputs.h): its "score", "parts"
+ * and "late_days_left", and the "deadline" of the upload that earned them. */
+void deadline_add_result(json_t *deadline, size_t person, const json_t *row);
 
 /* What a person of it has handed in or was granted; borrowed, or NULL. */
 const json_t *deadline_upload_of(const json_t *deadline, const json_t *person);
-
-/* For each deadline of a record: do these links ("follows") lead to it,
- * directly or not? The caller frees the array. */
-bool *deadline_ancestors(const json_t *deadlines, const json_t *follows);
-
-/* Is an earlier deadline about the same lab as this one? */
-bool deadline_is_of_lab(const json_t *earlier, const json_t *deadline);
-
-/* Has it the rules on lateness of that one, for the parts that both have? */
-bool deadline_agrees_with(const json_t *deadline, const json_t *earlier);
 
 #endif

@@ -207,6 +207,27 @@ static enum layout layout_of(const struct listing *listing)
     return LAYOUT_PLAIN;
 }
 
+enum layout download_layout(const char *folder)
+{
+    struct listing listing = listing_of(lab_xstrdup(folder));
+    enum layout layout = layout_of(&listing);
+    listing_free(&listing);
+    return layout;
+}
+
+static void skip_entries(struct listing *listing, const json_t *skipped)
+{
+    int kept = 0;
+    for (int i = 0; i < listing->count; i++) {
+        if (json_object_get(skipped, listing->entries[i]->d_name)) {
+            free(listing->entries[i]);
+        } else {
+            listing->entries[kept++] = listing->entries[i];
+        }
+    }
+    listing->count = listing->count < 0 ? listing->count : kept;
+}
+
 /* Downloads often have one folder around everything. In a class of one, that
  * folder is the student's. */
 static void descend(struct listing *listing, bool is_unpacked)
@@ -499,6 +520,7 @@ bool download_read(struct roster *roster, const struct download *download)
     }
     reading.numbers = json_object();
     reading.attempts = json_object();
+    skip_entries(&listing, download->skipped);
     descend(&listing, !is_folder);
     bool ok = listing.count >= 0 && read_entries(&reading, &listing);
     if (ok && !download->quiet && roster->layout != LAYOUT_PLAIN) {

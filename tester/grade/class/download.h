@@ -13,11 +13,15 @@ struct download {
     const char
         *scratch; /* a folder to replace and use; NULL: a temporary one */
     bool quiet;   /* do not say what was found and what was ignored */
+    const json_t *skipped; /* a set of a folder's entries; or NULL */
 };
 
 /* Fill an empty roster, which may stay empty. False: a line says what is wrong.
  * Free the roster in any case. */
 bool download_read(struct roster *roster, const struct download *download);
+
+/* The layout of the entries that lie directly in a folder. */
+enum layout download_layout(const char *folder);
 
 /* The name of the student for an entry of a plain folder: "ada" for
  * "ada.tar.gz". The caller frees it. */

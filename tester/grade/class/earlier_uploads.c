@@ -1,44 +1,31 @@
-/* earlier_uploads.c - derives from the record of a term what came before.
+/* earlier_uploads.c - derives from the deadlines of a term what came before.
  * Layer: tester/grade/class. See earlier_uploads.h. */
 #include "tester/grade/class/earlier_uploads.h"
 
 #include "base/bytes.h"
 #include "tester/grade/class/deadline.h"
-#include "tester/grade/lateness.h"
 #include "tester/util/text.h"
-
-/* A person's free days after one deadline. A negative number is unknown. */
-struct balance {
-    bool is_derived;
-    double left, used;
-};
 
 struct earlier_uploads earlier_uploads_of(const json_t *deadlines,
                                           const struct rubric *rubric)
 {
     size_t count = json_array_size(deadlines);
-    struct earlier_uploads past = {
-        .deadlines = deadlines,
-        .now = count - 1,
-        .people = people_join(deadlines),
-        .views = lab_xcalloc(count, sizeof(struct term_view *)),
-        .balances = lab_xcalloc(count, sizeof(struct balance *)),
-        .members = lab_xcalloc(count, sizeof(json_t *)),
-        .passed = json_object()};
-    past.views[past.now] = term_view_of(deadlines, past.now, rubric);
-    return past;
+    return (struct earlier_uploads){.deadlines = deadlines,
+                                    .now = count - 1,
+                                    .people = people_join(deadlines),
+                                    .view = term_view_of(deadlines, rubric),
+                                    .members =
+                                        lab_xcalloc(count, sizeof(json_t *)),
+                                    .passed = json_object()};
 }
 
 void earlier_uploads_free(struct earlier_uploads *past)
 {
     for (size_t i = 0; i <= past->now; i++) {
-        term_view_free(past->views[i]);
-        free(past->balances[i]);
         json_decref(past->members[i]);
     }
     free(past->members);
-    free(past->balances);
-    free(past->views);
+    term_view_free(&past->view);
     json_decref(past->passed);
     people_free(past->people);
 }
@@ -82,16 +69,13 @@ static void add_passes(struct earlier_uploads *past,
                        json_t *slot)
 {
     json_t *outcome = json_pack("{s:I}", "deadline", (json_int_t)step->number);
-    members_copy(
-        outcome, upload,
-        (const char *[]){"passed_any", "not_passed", "earned_in", NULL});
+    members_copy(outcome, upload,
+                 (const char *[]){"passed_any", "not_passed", NULL});
     char *key = json_dumps(outcome, JSON_COMPACT);
     json_decref(outcome);
 
     if (!json_object_get(past->passed, key)) {
-        json_object_set_new(
-            past->passed, key,
-            term_view_passed(past->views[past->now], step, upload));
+        json_object_set_new(past->passed, key, term_view_passed(step, upload));
     }
     json_t *passed = json_object_get(past->passed, key);
     json_t *before = json_object_get(slot, "passed");
@@ -107,27 +91,6 @@ static void add_passes(struct earlier_uploads *past,
     raise_each(slot, "shares", upload);
 }
 
-/* A report of 0.7 also has the times that came from earlier grades. */
-static void add_report_times(const json_t *upload, json_t *uploads,
-                             size_t place)
-{
-    const char *part;
-    json_t *value, *times = json_object_get(upload, "report_times");
-    json_t *slot = json_array_get(uploads, place);
-    json_object_foreach(times, part, value)
-    {
-        time_t when = (time_t)json_number_value(value);
-        bool is_new = when > standing_get(slot, "submitted", part);
-        for (size_t i = 0; i < place; i++) {
-            is_new &= when !=
-                      standing_get(json_array_get(uploads, i), "submitted", "");
-        }
-        if (is_new) {
-            standing_set(slot, "submitted", part, when);
-        }
-    }
-}
-
 static void add_grants(const json_t *upload, json_t *slot)
 {
     raise_each(slot, "until", upload);
@@ -136,14 +99,6 @@ static void add_grants(const json_t *upload, json_t *slot)
     if (json_object_get(upload, "late_days")) {
         raise_to(slot, "late_days", member_number(upload, "late_days"));
     }
-}
-
-static void add_work(const json_t *upload, json_t *uploads, size_t place)
-{
-    json_t *slot = json_array_get(uploads, place);
-    json_object_set_new(slot, "handed_in", json_true());
-    raise_each(slot, "submitted", upload);
-    add_report_times(upload, uploads, place);
 }
 
 /* ---- Free days ----------------------------------------------------------*/
@@ -160,105 +115,35 @@ static json_t *no_uploads(const struct term_view *view)
     return uploads;
 }
 
-/* One person's uploads are being added to those that a deadline sees. */
+/* One person's uploads are being added to a list of them. */
 struct gathering {
     struct earlier_uploads *past;
-    size_t viewer; /* that deadline */
     struct person_at who;
     json_t *uploads;
 };
 
-static void add_uploads(const struct gathering *to, size_t end);
-
-static struct balance derived_balance(struct earlier_uploads *past,
-                                      struct person_at who,
-                                      const json_t *upload)
+/* The steps up to `last` are of other labs. The latest of them that knows the
+ * person says what is left. Somebody whom none knows has spent nothing, and
+ * gets what the others began with, unless this lab has days of its own. */
+static void add_other_labs(const struct gathering *to, size_t last)
 {
-    struct term_view **view = &past->views[who.deadline];
-    *view = *view ? *view : term_view_of(past->deadlines, who.deadline, NULL);
-    const struct rubric *rubric = (*view)->rubric;
-
-    json_t *uploads = no_uploads(*view), *standing = json_object();
-    add_uploads(&(struct gathering){past, who.deadline, who, uploads},
-                (*view)->count);
-    json_object_update(standing, (json_t *)upload);
-    json_object_del(standing, "late_days_left");
-    json_object_del(standing, "late_days_used");
-    json_object_set_new(standing, "uploads", uploads);
-    member_set_number(standing, "deadline", (double)(*view)->due_time);
-    member_set_text(
-        standing, "zone",
-        member_text(json_array_get(past->deadlines, who.deadline), "zone"));
-
-    struct balance balance = {true, -1, -1};
-    const json_t *granted = standing_late_days(standing);
-    if (granted || rubric->late_days > 0) {
-        struct lateness *late = lab_xcalloc(rubric->count + 1, sizeof(*late));
-        double all =
-            granted ? json_number_value(granted) : (double)rubric->late_days;
-        balance.left = lateness_of_items(standing, rubric, late);
-        balance.used = all - balance.left;
-        free(late);
-    }
-    json_decref(standing);
-    return balance;
-}
-
-static double number_or_unknown(const json_t *object, const char *member)
-{
-    return json_object_get(object, member) ? member_number(object, member) : -1;
-}
-
-/* Only a deadline whose inputs could not be imported has a stored balance. */
-static struct balance balance_after(struct earlier_uploads *past,
-                                    struct person_at who)
-{
-    const json_t *deadline = json_array_get(past->deadlines, who.deadline);
-    const json_t *upload =
-        deadline_upload_of(deadline, people_entry(past->people, who));
-    if (!json_object_get(deadline, "schedule")) {
-        return (struct balance){false,
-                                number_or_unknown(upload, "late_days_left"),
-                                number_or_unknown(upload, "late_days_used")};
-    }
-
-    struct balance **known = &past->balances[who.deadline];
-    if (!*known) {
-        *known =
-            lab_xcalloc(json_array_size(json_object_get(deadline, "people")),
-                        sizeof(struct balance));
-    }
-    if (!(*known)[who.index].is_derived) {
-        (*known)[who.index] = derived_balance(past, who, upload);
-    }
-    return (*known)[who.index];
-}
-
-/* The steps from `first` to `last` are of other labs. The latest of them that
- * knows the person says what is left. Somebody whom none knows has spent
- * nothing, and gets what the others began with, unless this lab has days of its
- * own. */
-static void add_other_labs(const struct gathering *to, size_t first,
-                           size_t last)
-{
-    struct earlier_uploads *past = to->past;
-    const struct term_view *view = past->views[to->viewer];
+    const struct earlier_uploads *past = to->past;
+    const struct term_view *view = &past->view;
     json_t *slot = json_array_get(to->uploads, last);
-    for (size_t i = last + 1; i-- > first;) {
-        const struct term_step *step = &view->steps[i];
+    for (size_t i = last + 1; i-- > 0;) {
         struct person_at then;
-        double left = people_find(past->people, to->who, step->number, &then)
-                          ? balance_after(past, then).left
-                          : -1;
-        if (left >= 0) {
-            bool replaces = first == 0 || step->is_days_only;
-            raise_to(slot, replaces ? "late_days" : "late_days_left", left);
+        const json_t *result =
+            people_find(past->people, to->who, view->steps[i].number, &then)
+                ? json_object_get(people_entry(past->people, then), "result")
+                : NULL;
+        if (json_object_get(result, "late_days_left")) {
+            raise_to(slot, "late_days",
+                     member_number(result, "late_days_left"));
             return;
         }
     }
 
-    for (size_t i = 0; first == 0 && view->rubric->late_days == 0 && i <= last;
-         i++) {
+    for (size_t i = 0; view->rubric->late_days == 0 && i <= last; i++) {
         double days = member_number(view->steps[i].deadline, "late_days");
         if (days > 0) {
             raise_to(slot, "late_days", days);
@@ -272,7 +157,7 @@ static void add_other_labs(const struct gathering *to, size_t first,
 static void add_own_lab(const struct gathering *to, size_t place)
 {
     struct earlier_uploads *past = to->past;
-    const struct term_step *step = &past->views[to->viewer]->steps[place];
+    const struct term_step *step = &past->view.steps[place];
     struct person_at then;
     if (!people_find(past->people, to->who, step->number, &then)) {
         return;
@@ -283,32 +168,22 @@ static void add_own_lab(const struct gathering *to, size_t place)
     json_t *slot = json_array_get(to->uploads, place);
     add_grants(upload, slot);
 
-    if (json_object_size(step->graded) == 0) {
-        struct balance balance = balance_after(past, then);
-        if (balance.used >= 0) {
-            raise_to(slot, "late_days_used", balance.used);
-        } else if (balance.left >= 0) {
-            raise_to(slot, "late_days_left", balance.left);
-        }
-    } else if (json_object_get(entry, "submission")) {
-        add_work(upload, to->uploads, place);
-        if (to->viewer == past->now) { /* free days do not depend on it */
-            add_passes(past, step, upload, slot);
-        }
+    if (json_object_get(entry, "submission")) {
+        json_object_set_new(slot, "handed_in", json_true());
+        raise_each(slot, "submitted", upload);
+        add_passes(past, step, upload, slot);
     }
 }
 
 /* Add those of the steps before `end`. */
 static void add_uploads(const struct gathering *to, size_t end)
 {
-    const struct term_view *view = to->past->views[to->viewer];
-    size_t first = 0;
+    const struct term_view *view = &to->past->view;
     for (size_t i = 0; i < end; i++) {
         if (view->steps[i].is_same_lab) {
             add_own_lab(to, i);
-            first = i + 1;
         } else if (i + 1 == view->count || view->steps[i + 1].is_same_lab) {
-            add_other_labs(to, first, i);
+            add_other_labs(to, i);
         }
     }
 }
@@ -388,9 +263,8 @@ static void add_others(const struct gathering *to, size_t end,
 static json_t *uploads_now(struct earlier_uploads *past, size_t person,
                            bool with_partners)
 {
-    const struct term_view *view = past->views[past->now];
-    struct gathering to = {
-        past, past->now, {past->now, person}, no_uploads(view)};
+    const struct term_view *view = &past->view;
+    struct gathering to = {past, {past->now, person}, no_uploads(view)};
     if (!is_team(past, to.who) || stands_in(past, to.who) ||
         json_array_size(members_with(past, to.who)) == 1) {
         add_uploads(&to, view->count);
@@ -422,13 +296,13 @@ static void add_team(json_t *teams, json_t *uploads, size_t last)
 
 json_t *earlier_teams(struct earlier_uploads *past, size_t person)
 {
-    const struct term_view *view = past->views[past->now];
+    const struct term_view *view = &past->view;
     struct person_at now = {past->now, person};
     json_t *teams = json_array(), *own = NULL;
 
     /* The last turn is for the present team. */
     for (size_t place = 1; place <= view->count; place++) {
-        struct gathering to = {past, past->now, now, NULL};
+        struct gathering to = {past, now, NULL};
         bool was_there = place == view->count ||
                          (view->steps[place].is_same_lab &&
                           people_find(past->people, now,

@@ -1,6 +1,6 @@
-/* earlier_uploads.h - derives from the record of a term what a person has
- * handed in before, and how many free days each lab has left them. Layer:
- * tester/grade/class. Not thread-safe; nothing blocks or fails. */
+/* earlier_uploads.h - derives from the deadlines of a term what a person has
+ * handed in before, and how many free days other labs have left them.
+ * Layer: tester/grade/class. Not thread-safe; nothing blocks or fails. */
 #ifndef TESTER_GRADE_CLASS_EARLIER_UPLOADS_H
 #define TESTER_GRADE_CLASS_EARLIER_UPLOADS_H
 
@@ -13,9 +13,9 @@ struct earlier_uploads {
     const json_t *deadlines;
     size_t now;
     struct people *people;
-    struct term_view **views; /* by deadline, once they are needed */
-    struct balance **balances;
-    json_t **members; /* likewise: for each person, those of their submission */
+    struct term_view view;
+    json_t **members; /* by deadline, once they are needed: for each person,
+                         those of their submission */
     json_t *passed;   /* sets that uploads share */
 };
 

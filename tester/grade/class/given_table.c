@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "tester/grade/class/links.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/relocation.h"
 #include "tester/util/files.h"
@@ -16,7 +15,7 @@
 static char *export_of(const char *folder)
 {
     json_t *command = out_folder_command(folder);
-    const char *recorded = links_option(command, "--gradebook");
+    const char *recorded = out_folder_option(command, "--gradebook");
     char *path = recorded ? relocation_find(command, folder, recorded) : NULL;
     json_decref(command);
     return path;

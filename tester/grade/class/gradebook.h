@@ -19,8 +19,9 @@ struct gradebook {
     char *excused;   /* the people whose cells stay as they are; or NULL */
 };
 
-/* Read --gradebook, and find --column or else the one with the rubric's title.
- * Free the book in any case. */
+/* Read --gradebook, and find --column. Without that, a term takes the
+ * assignment that has the deadline's name as a word, and a batch the one with
+ * the rubric's title. Free the book in any case. */
 bool gradebook_read(struct gradebook *book, const struct options *options,
                     const char *title);
 void gradebook_free(struct gradebook *book);

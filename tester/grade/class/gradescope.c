@@ -241,7 +241,9 @@ void gradescope_remark_on_late_work(const struct staff_tables *tables)
             REMARK_DOUBTFUL_TIME, names,
             "this work is late, and Gradescope's export has an extension only "
             "if raftlab's autograder has applied it; if you granted another, "
-            "run the autograder again and export, or use --extensions");
+            "run the autograder again and export, or %s",
+            tables->options->term.deadline ? "give it a row in decisions.csv"
+                                           : "use --extensions");
     }
     json_decref(names);
 }

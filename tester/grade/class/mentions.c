@@ -101,18 +101,13 @@ static bool match_all(const struct roster *roster, const struct table *table,
         }
         ok = has_whole_ids(table, at);
     }
-    /* An earlier batch may have graded another platform's download, and Moodle
-     * numbers the participants of each assignment anew. */
-    bool is_grades = matching_is_grades(table);
-    bool is_foreign =
-        counts[DIFFERS] > counts[AGREES] && (is_grades || counts[DIFFERS] > 1);
-    if (ok && is_foreign && !is_grades) {
+    bool is_foreign = counts[DIFFERS] > counts[AGREES] && counts[DIFFERS] > 1;
+    if (ok && is_foreign) {
         remark(REMARK_INPUT, NULL,
                "the ids in %s are not the download's, so its rows are "
                "matched by name",
                table->path);
     }
-    is_foreign |= is_grades && counts[AGREES] == 0;
     for (struct mention *at = mentions; ok && at < mentions + count; at++) {
         if (is_foreign && at->match.by_number && at->match.by_name) {
             at->match.person = MATCH_SEVERAL; /* only the number chose one */

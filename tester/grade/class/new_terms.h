@@ -10,6 +10,9 @@
  * the folder, if it has one. Nothing is written, and nothing can fail. */
 void new_terms_remark(const struct terms *terms, const char *folder);
 
+/* Has the folder no grades of another lab? If it has, a line says so. */
+bool new_terms_keep_lab(const struct terms *terms, const char *folder);
+
 /* Describe what can change a score between a kept rubric and these terms, as in
  * "adds 1 test (A)". The caller frees it. NULL: nothing can. */
 char *new_terms_difference(const struct terms *terms, const json_t *kept);

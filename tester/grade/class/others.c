@@ -9,26 +9,12 @@
 /* Returns the number of the new person. */
 static size_t add_person(struct roster *roster, const json_t *known)
 {
-    const json_t *text;
-    const char *name = json_string_value(member_at(known, "names", 0));
-    size_t number = roster->people_count;
-    struct person *person =
-        roster_add_person(roster, NULL, name ? name : "", "");
-
-    for (size_t i = 0; (text = member_at(known, "names", i)); i++) {
-        ids_add_name(person->known, json_string_value(text));
-        matching_add_name(roster, number, json_string_value(text));
-    }
-
-    for (enum id_kind kind = 0; kind < ID_KINDS; kind++) {
-        for (size_t i = 0; (text = json_array_get(ids_of(known, kind), i));
-             i++) {
-            ids_add(person->known, kind, json_string_value(text));
-            matching_add_id(roster, number, id_words[kind],
-                            json_string_value(text));
-        }
-    }
-    return number;
+    const char *name = json_object_get(known, "name")
+                           ? member_text(known, "name")
+                           : json_string_value(member_at(known, "names", 0));
+    roster_add_person(roster, NULL, name ? name : "", "");
+    roster_learn(roster, roster->people_count - 1, known);
+    return roster->people_count - 1;
 }
 
 void others_add_known(struct roster *others, const json_t *known)

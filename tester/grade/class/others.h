@@ -2,7 +2,7 @@
  * list of its class has them.
  * Layer: tester/grade/class. Not thread-safe; nothing blocks or fails.
  *
- * They were at an earlier deadline, or have an empty row in a table of times.
+ * They are at another deadline, or have an empty row in a table of times.
  * A decision about one of them is therefore no typing error. They are kept in a
  * roster of their own, which has no submissions. */
 #ifndef TESTER_GRADE_CLASS_OTHERS_H
@@ -10,7 +10,8 @@
 
 #include "tester/grade/class/roster.h"
 
-/* Add a person of the term's record (ids.h), or of a row (matching.h). */
+/* Add a person of the term's record (ids.h), or of a row (matching.h). The
+ * first function also serves to add them to a class. */
 void others_add_known(struct roster *others, const json_t *known);
 void others_add_row(struct roster *others, const json_t *identity);
 

@@ -8,7 +8,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "tester/grade/class/links.h"
 #include "tester/grade/class/relocation.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/remarks.h"
@@ -225,7 +224,6 @@ static json_t *given_options(const struct options *options)
         {"--rubric", options->grade.rubric},
         {"--seal", options->grade.key},
         {"--submitted", has_times ? options->grade.submitted[0] : NULL},
-        {"--previous", options->grade.previous},
         {"--zone", options->grade.zone},
         {"--class", options->grade.class_list},
         {"--gradebook", options->grade.gradebook},
@@ -256,7 +254,7 @@ static void remark_on_omitted_extensions(const struct options *options)
     json_t *pair, *command = out_folder_command(out);
 
     for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
-        const char *value = links_value_of(pair, "--extensions");
+        const char *value = out_folder_value(pair, "--extensions");
         char *path = value ? relocation_find(command, out, value) : NULL;
         bool is_omitted = path != NULL;
         for (int k = 0; is_omitted && k < given->count; k++) {
@@ -401,14 +399,6 @@ bool out_folder_claim(const struct options *options, json_t *command,
     return written;
 }
 
-bool out_folder_keep_command(const char *folder, json_t *command)
-{
-    json_t *claim = json_pack("{s:o}", "command", command);
-    bool written = file_format(folder, CLAIM, text_write_json, claim);
-    json_decref(claim);
-    return written;
-}
-
 /* The value is borrowed. */
 static bool amend_claim(const char *out, const char *member, json_t *value)
 {
@@ -466,4 +456,35 @@ json_t *out_folder_command(const char *out)
     }
     json_decref(claim);
     return command;
+}
+
+const char *out_folder_value(const json_t *pair, const char *option)
+{
+    const char *name = json_string_value(json_array_get(pair, 0));
+    return name && strcmp(name, option) == 0
+               ? json_string_value(json_array_get(pair, 1))
+               : NULL;
+}
+
+const char *out_folder_option(const json_t *command, const char *name)
+{
+    const char *last = NULL;
+    const json_t *pair;
+    for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
+        const char *value = out_folder_value(pair, name);
+        last = value ? value : last;
+    }
+    return last;
+}
+
+bool out_folder_has_link(const json_t *command)
+{
+    const json_t *pair;
+    bool has = out_folder_option(command, "--previous") != NULL;
+    for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
+        const char *value = out_folder_value(pair, "--submitted");
+        value = value ? value : out_folder_value(pair, "--extensions");
+        has |= value && fnmatch("?(*[=/])grades.csv", value, FNM_EXTMATCH) == 0;
+    }
+    return has;
 }

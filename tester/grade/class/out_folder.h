@@ -27,9 +27,6 @@ bool out_folder_is_usable(const struct options *options);
 bool out_folder_claim(const struct options *options, json_t *command,
                       json_t *results);
 
-/* Record only the command, in a folder that is no batch's. It is taken over. */
-bool out_folder_keep_command(const char *folder, json_t *command);
-
 /* Write OUT_BOOK, and record its content as the batch's own. */
 bool out_folder_write_book(const char *out, struct bytes content);
 
@@ -51,5 +48,14 @@ json_t *out_folder_results(const char *out);
  * version 0.3 it has only some "options". NULL: there is none; nothing is
  * printed. */
 json_t *out_folder_command(const char *out);
+
+/* The value of a recorded pair, borrowed, if it is for this option; or NULL. */
+const char *out_folder_value(const json_t *pair, const char *option);
+
+/* The last value that an option of such a command has, or NULL; borrowed. */
+const char *out_folder_option(const json_t *command, const char *name);
+
+/* Did the batch inherit from another, as one could up to 0.9? */
+bool out_folder_has_link(const json_t *command);
 
 #endif

@@ -10,6 +10,9 @@
 
 #include <jansson.h>
 
+/* One cell of CSV that no spreadsheet executes, and what follows it. */
+void outputs_field(const char *text, const char *end, FILE *to);
+
 void outputs_csv(const json_t *class, FILE *to);
 void outputs_page(const json_t *class, FILE *to);
 

@@ -10,7 +10,7 @@
 
 /* Students choose names and messages, and a spreadsheet executes a field that
  * begins as a formula does. */
-static void write_field(const char *text, const char *end, FILE *to)
+void outputs_field(const char *text, const char *end, FILE *to)
 {
     const char *quote = strpbrk(text, "\",;\t\n") ? "\"" : "";
     fprintf(to, "%s%s", quote, strspn(text, "=+-@\t\n ") > 0 ? "'" : "");
@@ -53,7 +53,7 @@ void outputs_csv(const json_t *class, FILE *to)
     json_t *remarks = remarks_by_submission(class);
     fputs("submission,status,score,max_score,", to);
     for (size_t k = 0; (part = member_at(class, "parts", k)) != NULL; k++) {
-        write_field(member_text(part, "name"), ",", to);
+        outputs_field(member_text(part, "name"), ",", to);
     }
     bool service = json_object_get(class, "raft_below") != NULL;
     fprintf(to,
@@ -62,8 +62,8 @@ void outputs_csv(const json_t *class, FILE *to)
             service ? ",raft_below" : "");
     for (size_t i = 0; (report = member_at(class, "submissions", i)) != NULL;
          i++) {
-        write_field(member_text(report, "submission"), ",", to);
-        write_field(member_text(report, "status"), ",", to);
+        outputs_field(member_text(report, "submission"), ",", to);
+        outputs_field(member_text(report, "status"), ",", to);
         write_number(report, "score", ",", to);
         write_number(class, "max_score", ",", to);
         for (size_t k = 0; member_at(class, "parts", k); k++) {
@@ -72,15 +72,16 @@ void outputs_csv(const json_t *class, FILE *to)
         }
         write_number(report, "not_applicable", ",", to);
         write_number(report, "not_judged", ",", to);
-        write_field(member_text(report, "note"), ",", to);
-        write_field(member_text(report, "raft_below"), service ? "," : "", to);
-        write_field(member_text(report, "name"), ",", to);
-        write_field(member_text(report, "id"), ",", to);
-        write_field(member_text(report, "submitted"), ",", to);
+        outputs_field(member_text(report, "note"), ",", to);
+        outputs_field(member_text(report, "raft_below"), service ? "," : "",
+                      to);
+        outputs_field(member_text(report, "name"), ",", to);
+        outputs_field(member_text(report, "id"), ",", to);
+        outputs_field(member_text(report, "submitted"), ",", to);
         write_number(report, "late_days_left", ",", to);
-        write_field(member_text(report, "not_passed"), ",", to);
-        write_field(member_text(remarks, member_text(report, "submission")),
-                    "\r\n", to);
+        outputs_field(member_text(report, "not_passed"), ",", to);
+        outputs_field(member_text(remarks, member_text(report, "submission")),
+                      "\r\n", to);
     }
     json_decref(remarks);
 }

@@ -469,10 +469,10 @@ const json_t *people_entry(const struct people *people, struct person_at who)
 
 /* A doubt is settled if the two were joined later, or cannot be one any more.
  */
-enum doubt_kind people_doubt(const struct people *people, size_t index,
+enum doubt_kind people_doubt(const struct people *people, struct person_at who,
                              struct person_at *other)
 {
-    size_t own = people->first[people->deadline_count - 1] + index;
+    size_t own = people->first[who.deadline] + who.index;
     size_t person = people->entries[own].person;
 
     for (size_t i = 0; i < people->doubt_count; i++) {

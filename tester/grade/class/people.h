@@ -18,7 +18,7 @@ struct person_at {
     size_t deadline, index;
 };
 
-/* The deadlines of a record (term_file.h) must outlive the result. */
+/* The deadlines of a record (deadline.h) must outlive the result. */
 struct people *people_join(const json_t *deadlines);
 void people_free(struct people *people);
 
@@ -36,9 +36,9 @@ enum doubt_kind {
     DOUBT_ID_ALONE,  /* joined by an id, although name and address differ */
 };
 
-/* What the staff should check about a person of the last deadline, and which
- * earlier entry that concerns. */
-enum doubt_kind people_doubt(const struct people *people, size_t index,
+/* What the staff should check about a person, and which other entry that
+ * concerns. */
+enum doubt_kind people_doubt(const struct people *people, struct person_at who,
                              struct person_at *other);
 
 /* Do most of those who have one name at this deadline and at the last differ in

@@ -6,13 +6,17 @@
 #define TESTER_GRADE_CLASS_RECORDS_H
 
 #include "tester/grade/class/gradebook.h"
-#include "tester/grade/class/term.h"
+#include "tester/grade/class/staff_tables.h"
+#include "tester/grade/terms.h"
 
 struct records {
     struct roster roster;
     struct roster others; /* others.h */
     struct gradebook book;
-    struct term term; /* once the standings have been filled in */
+    /* The records own these three, each of which may be NULL. */
+    json_t *last;      /* this deadline when it was last graded: deadline.h */
+    json_t *replaced;  /* its list of the uploads that no longer count */
+    json_t *deadlines; /* the earlier ones of the term, and then this one */
 };
 
 /* A value of --submitted, which is [PART=]WHEN. */
@@ -21,6 +25,9 @@ struct submitted {
     const char *when; /* a time or a path; borrowed from the value */
 };
 struct submitted records_split_submitted(const char *value);
+
+/* Is that WHEN meant as a time, rather than as a path? */
+bool records_is_time(const char *value);
 
 /* The roster holds a whole download. Fill in its standings, and warn about
  * whatever does not fit. */
@@ -32,6 +39,22 @@ bool records_read_lists(struct records *records, const struct terms *terms);
 /* After that, fill in the standing of one student, without those warnings. */
 bool records_read_one(struct records *records, const struct terms *terms,
                       const struct student *student);
+
+/* A term takes the steps of records_read_class() one by one. The first two
+ * depend only on the uploads, and come after the lists. The tables borrow from
+ * both arguments. */
+bool records_add_list(struct records *records, const struct terms *terms,
+                      const char *path);
+bool records_read_times(struct records *records, const struct terms *terms);
+struct staff_tables records_tables(struct records *records,
+                                   const struct terms *terms);
+
+/* After the decisions: add this deadline to the others, and complete each
+ * standing. */
+bool records_complete(struct records *records, const struct terms *terms);
+
+/* That deadline, borrowed. */
+json_t *records_deadline(const struct records *records);
 
 /* Add the submission at a path to an empty roster; NULL means the reference. */
 struct student *records_add_path(struct records *records, const char *path);

@@ -1,4 +1,4 @@
-/* regrade.c - grades one submission of a batch, reusing what is still valid.
+/* regrade.c - grades one submission of a class, reusing what is still valid.
  * Layer: tester/grade/class. See regrade.h.
  *
  * Only the reports decide what runs, and one that exists is complete. So
@@ -15,6 +15,7 @@
 #include "tester/grade/sheet.h"
 #include "tester/grade/status.h"
 #include "tester/run/intake/submission.h"
+#include "tester/util/hash.h"
 #include "tester/util/text.h"
 
 /* Why none of a report's runs can be used; NULL if they can. */
@@ -64,14 +65,18 @@ static const char *reason_for_more_runs(const json_t *old, const json_t *report)
     return "some runs that count now were skipped or undecided last time";
 }
 
-static bool stands(const struct terms *terms, const struct student *student,
-                   const json_t *report, const struct submission *submission)
+static bool has_same_terms(const struct regrading *task, const json_t *report)
 {
-    return member_is(report, "rubric_hash", terms->hash.hex) &&
+    return member_is(report, "rubric_hash", task->terms->hash.hex) &&
            member_is(report, "standing_hash",
-                     grading_standing_hash(student->standing).hex) &&
-           member_number(report, "not_judged") == 0 &&
-           json_equal(json_object_get(report, "intake"), submission->account);
+                     grading_standing_hash(task->student->standing).hex);
+}
+
+/* The argument is a report or its summary. */
+static bool is_decided(const struct regrading *task, const json_t *report)
+{
+    return task->reruns != RERUN_DOUBTFUL ||
+           member_number(report, "not_judged") == 0;
 }
 
 static bool log_to(const char *folder)
@@ -80,6 +85,81 @@ static bool log_to(const char *folder)
            freopen(folder ? text_of("%s/log.txt", folder) : "/dev/null", "a",
                    stdout) &&
            dup2(STDOUT_FILENO, STDERR_FILENO) >= 0;
+}
+
+/* ---- Summaries that are kept ----------------------------------------------*/
+
+#define SUMMARY_FILE ".summary.json"
+
+/* Of all that decides a summary, and of the report from which it was made. */
+static struct hash inputs_of(const struct regrading *task, const char *folder)
+{
+    const struct terms *terms = task->terms;
+    char *report = text_of("%s/report.json", folder);
+    json_t *inputs =
+        json_pack("[s, s, s, s, s, s, i, O]", hash_file_or_empty(report).text,
+                  member_text(task->student->facts, "content"), terms->hash.hex,
+                  terms->build, candidate_compiler_for(false).name,
+                  candidate_compiler_for(true).name, (int)task->reruns,
+                  task->student->standing);
+    free(report);
+
+    for (size_t i = 0; i < task->roster->people_count; i++) {
+        const struct person *person = task->roster->people[i];
+        if (person->student == task->student && person->alone) {
+            json_array_append_new(
+                inputs, json_pack("[I, O]", (json_int_t)i, person->alone));
+        }
+    }
+
+    struct hash hash = hash_json(inputs);
+    json_decref(inputs);
+    return hash;
+}
+
+static char *folder_of(const char *out, const struct student *student)
+{
+    return text_of("%s/reports/%s", out, student->name);
+}
+
+/* Without the file, the next regrade is only slower. */
+static json_t *keep_summary(const struct regrading *task, const char *folder,
+                            json_t *summary)
+{
+    if (summary && !task->is_preview) {
+        json_t *kept =
+            json_pack("{s:s, s:o}", "inputs", inputs_of(task, folder).text,
+                      "summary", json_copy(summary));
+        terms_seal(task->terms, kept);
+        char *text = json_dumps(kept, JSON_COMPACT);
+        file_write(folder, SUMMARY_FILE, bytes_of_text(text));
+        free(text);
+        json_decref(kept);
+    }
+    return summary;
+}
+
+json_t *regrade_recall(const struct regrading *task)
+{
+    const struct terms *terms = task->terms;
+    char *folder = folder_of(terms->options.grade.out, task->student);
+    char *path = text_of("%s/" SUMMARY_FILE, folder);
+    json_t *kept = file_json(path), *summary = json_object_get(kept, "summary");
+
+    /* In a batch, a submission without a score gets another try. */
+    bool is_valid =
+        (json_object_get(summary, "score") || task->reruns != RERUN_DOUBTFUL) &&
+        is_decided(task, summary) &&
+        member_is(kept, "inputs", inputs_of(task, folder).text) &&
+        !(terms->options.grade.key && seal_flaw(kept, &terms->key));
+    summary = is_valid ? json_incref(summary) : NULL;
+    member_set_text(summary, "work", "kept");
+    json_object_del(summary, "again");
+
+    json_decref(kept);
+    free(path);
+    free(folder);
+    return summary;
 }
 
 /* ---- The members of a team ------------------------------------------------*/
@@ -150,7 +230,9 @@ static bool find_reuse(const struct regrading *task, const char *folder,
         !submission_read(&submission, student->path, &assignment)) {
         return false;
     }
-    reuse->stands = !reuse->again && stands(terms, student, old, &submission);
+    reuse->stands =
+        !reuse->again && has_same_terms(task, old) && is_decided(task, old) &&
+        json_equal(json_object_get(old, "intake"), submission.account);
     if (reuse->stands) {
         return true;
     }
@@ -164,12 +246,91 @@ static bool find_reuse(const struct regrading *task, const char *folder,
     return true;
 }
 
+static bool is_of_upload(const json_t *report, const void *student)
+{
+    const json_t *facts = ((const struct student *)student)->facts;
+    return json_object_get(facts, "sources_hash")
+               ? member_is(report, "sources_hash",
+                           member_text(facts, "sources_hash")) &&
+                     json_object_get(report, "tests")
+               : !json_object_get(facts, "content") &&
+                     grade_status_of(report) == GRADE_REFUSED;
+}
+
+static bool has_all_tests(const struct rubric *rubric, const json_t *report)
+{
+    bool has = true;
+    for (size_t i = 0; i < rubric->count; i++) {
+        has &= element_with(json_object_get(report, "tests"), "name",
+                            rubric->items[i].name) != NULL;
+    }
+    return has;
+}
+
+/* Use the runs of a report as they are, if they must not or cannot be repeated.
+ * After an interruption, that report may already lie in OUT/earlier. */
+static bool find_final(const struct regrading *task, const char *folder,
+                       struct reuse *reuse)
+{
+    const struct student *student = task->student;
+    bool has_sources = student->path[0] != '\0';
+    if (has_sources && task->reruns != RERUN_NONE) {
+        return false;
+    }
+
+    char *home = NULL;
+    json_t *report =
+        earlier_find_report(task->terms->options.grade.out, student->name,
+                            is_of_upload, student, &home);
+    if (!report ||
+        (has_sources && !has_all_tests(&task->terms->rubric, report))) {
+        return false;
+    }
+
+    reuse->stands = strcmp(home, folder) == 0 && has_same_terms(task, report);
+    reuse->earlier = (struct earlier_grade){
+        report, file_json(text_of("%s/" GRADING_SPENT, home)),
+        strcmp(home, folder) == 0 ? NULL : home, .is_final = true};
+    return true;
+}
+
+/* The new report must name the program that made its runs. */
+static void take_stamp(struct terms *terms, const json_t *report)
+{
+    terms->program = member_text(report, "program");
+    snprintf(terms->build, sizeof(terms->build), "%s",
+             member_text(report, "build"));
+}
+
+static json_t *grade_again(const struct regrading *task, const char *folder,
+                           struct reuse *reuse)
+{
+    struct terms terms = *task->terms;
+    struct earlier_grade *earlier = &reuse->earlier;
+    terms.options.impl = task->student->path;
+    terms.options.grade.out = task->is_preview ? NULL : folder;
+    if (earlier->is_final) {
+        take_stamp(&terms, earlier->report);
+    }
+    if (!log_to(terms.options.grade.out)) {
+        return NULL;
+    }
+
+    json_t *report = grading_run(&terms, task->student->standing,
+                                 earlier->report ? earlier : NULL);
+    if (earlier->report && earlier->has_run) {
+        reuse->again = reason_for_more_runs(reuse->old, report);
+    }
+    return summarize(task, report,
+                     earlier->report && !reuse->again ? "rescored" : "graded",
+                     reuse->again);
+}
+
 json_t *regrade(const struct regrading *task)
 {
-    struct terms *terms = task->terms;
     const struct student *student = task->student;
-    const char *out = terms->options.grade.out;
-    char *folder = text_of("%s/reports/%s", out, student->name);
+    const char *out = task->terms->options.grade.out;
+    char *folder = folder_of(out, student);
     if (!task->is_preview && !earlier_bring_back(out, student->name)) {
         return NULL;
     }
@@ -177,28 +338,22 @@ json_t *regrade(const struct regrading *task)
     struct reuse reuse = {.old = file_json(text_of("%s/report.json", folder))};
     struct earlier_grade *earlier = &reuse.earlier;
     bool has_grade = json_object_get(reuse.old, "score") != NULL;
-    if (has_grade && !find_reuse(task, folder, &reuse)) {
+    if (!find_final(task, folder, &reuse) &&
+        (student->path[0] == '\0' ||
+         (has_grade && !find_reuse(task, folder, &reuse)))) {
         return NULL;
     }
     if (reuse.stands) {
-        return summarize(task, reuse.old, "kept", NULL);
-    }
-    if (has_grade && !task->is_preview &&
-        (earlier->folder = earlier_keep_report(out, student->name)) == NULL) {
-        return NULL;
+        return keep_summary(task, folder,
+                            summarize(task, reuse.old, "kept", NULL));
     }
 
-    terms->options.impl = student->path;
-    terms->options.grade.out = task->is_preview ? NULL : folder;
-    if (!log_to(terms->options.grade.out)) {
-        return NULL;
+    if (reuse.old && (has_grade || earlier->is_final) && !task->is_preview) {
+        const char *kept = earlier_keep_report(out, student->name);
+        earlier->folder = earlier->folder ? earlier->folder : kept;
+        if (!kept) {
+            return NULL;
+        }
     }
-    json_t *report =
-        grading_run(terms, student->standing, earlier->report ? earlier : NULL);
-    if (earlier->report && earlier->has_run) {
-        reuse.again = reason_for_more_runs(reuse.old, report);
-    }
-    return summarize(task, report,
-                     earlier->report && !reuse.again ? "rescored" : "graded",
-                     reuse.again);
+    return keep_summary(task, folder, grade_again(task, folder, &reuse));
 }

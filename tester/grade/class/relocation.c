@@ -78,16 +78,3 @@ char *relocation_label(const char *real)
     free(here);
     return lab_xstrdup(rest && rest[0] ? rest + 1 : real);
 }
-
-char *relocation_relative(const char *from, const char *to)
-{
-    char *common = lab_xstrdup(from), *way = lab_xstrdup(".");
-    while (!relocation_below(to, common)) {
-        *strrchr(common, '/') = '\0';
-        text_add(&way, "/..");
-    }
-
-    text_add(&way, "%s", relocation_below(to, common));
-    free(common);
-    return way;
-}

@@ -28,7 +28,4 @@ const char *relocation_below(const char *path, const char *folder);
  * frees it. */
 char *relocation_label(const char *real);
 
-/* The way from one real path to another, for the caller to free. */
-char *relocation_relative(const char *from, const char *to);
-
 #endif

@@ -26,6 +26,12 @@ static json_t *terms_of_report(const json_t *report)
     return terms;
 }
 
+static bool was_graded(const json_t *report, const void *unused)
+{
+    (void)unused;
+    return grade_status_of(report) != GRADE_NOT_GRADED;
+}
+
 /* Add the reports of OUT/reports or OUT/removed. */
 static void add_reports(json_t *results, const char *out, bool are_removed)
 {
@@ -43,7 +49,7 @@ static void add_reports(json_t *results, const char *out, bool are_removed)
         }
         if (!report || grade_status_of(report) == GRADE_NOT_GRADED) {
             json_decref(report);
-            report = earlier_newest_report(out, name);
+            report = earlier_find_report(out, name, was_graded, NULL, NULL);
         }
         if (report) {
             char *key = text_as_utf8(name);
@@ -86,7 +92,8 @@ json_t *results_read(const char *out)
 
 /* ---- This batch ---------------------------------------------------------*/
 
-struct results results_begin(const struct terms *terms, bool is_preview)
+struct results results_begin(const struct terms *terms, json_t *last,
+                             bool is_preview)
 {
     const char *out = terms->options.grade.out;
     json_t *stamp =
@@ -95,9 +102,12 @@ struct results results_begin(const struct terms *terms, bool is_preview)
     terms_stamp(terms, stamp);
 
     struct results results = {
-        out, results_read(out),
+        out,
+        last,
         json_pack("{s:o, s:{}, s:{}}", "terms", stamp, "submissions", "people"),
-        is_preview, terms->options.grade.gradebook != NULL};
+        is_preview,
+        terms->options.grade.gradebook != NULL,
+        terms->options.term.deadline && json_object_get(last, "submissions")};
     if (member_flag(results.last, "is_estimate")) {
         remark(REMARK_INPUT, NULL,
                "an earlier release left a batch in %s unfinished, so scores "
@@ -160,7 +170,7 @@ void results_add_submission(struct results *results, const json_t *row)
         json_object_get(json_object_get(results->last, "submissions"), name);
     json_t *was = json_object_get(last, "score");
 
-    if (last) {
+    if (last || results->lists_newcomers) {
         char *ending =
             text_of("; the old report is in %s/earlier", results->out);
         remark_on_change(results, row, name, was, was ? ending : "");
@@ -191,6 +201,8 @@ void results_add_person(struct results *results, const struct person *person,
     } else if (is_own_row && person->student && of_team) {
         remark_on_change(results, row, whose, json_object_get(of_team, "score"),
                          "");
+    } else if (!person->student && results->lists_newcomers) {
+        remark_on_change(results, row, whose, NULL, "");
     }
 
     json_t *people = json_object_get(results->now, "people");

@@ -16,7 +16,8 @@
  *     is_estimate  they were taken from the reports of an earlier release,
  *                  whose last batch did not finish
  *
- * Up to 0.8 they also had "extensions" and "times", which import.c reads. */
+ * Up to 0.8 they also had "extensions" and "times", which the importer reads.
+ */
 #ifndef TESTER_GRADE_CLASS_RESULTS_H
 #define TESTER_GRADE_CLASS_RESULTS_H
 
@@ -31,10 +32,13 @@ struct results {
     json_t *last, *now;
     bool is_preview; /* so the scores only would change */
     bool has_book;
+    bool lists_newcomers; /* as changes, unless these are the first results */
 };
 
-/* For a batch on these terms, which name its folder. */
-struct results results_begin(const struct terms *terms, bool is_preview);
+/* For a class on these terms, which name the folder of its reports. It takes
+ * over the last results. */
+struct results results_begin(const struct terms *terms, json_t *last,
+                             bool is_preview);
 void results_free(struct results *results);
 
 /* Note a score, and remark on it if it has changed. The rows are summaries

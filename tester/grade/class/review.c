@@ -29,6 +29,9 @@ static void review_status(const json_t *row, const char *out)
         remark(REMARK_NOT_RUN, name, "%s: %s", grade_status_word(status), note);
     } else if (member_flag(row, "for_staff")) {
         remark(REMARK_INCONCLUSIVE, name, "%s", note);
+    } else if (json_object_get(row, "kept_from")) {
+        remark(REMARK_NOTE, NULL, "%s keeps the score of %s",
+               member_text(row, "name"), member_text(row, "kept_from"));
     } else if (status != GRADE_GRADED && json_object_get(row, "score")) {
         remark(REMARK_NOT_RUN, name, "has a score, but no test ran (%s); %s",
                grade_status_word(status), note);
@@ -80,15 +83,6 @@ static void review_row(const json_t *row, double max_score, const char *out)
                "corrections give %.9g of %.9g points", score, max_score);
     }
 
-    if (json_object_get(row, "lowered_from")) {
-        remark(
-            REMARK_LOWERED_TOTAL, name,
-            "a correction sets the total of all parts to %.9g, although it "
-            "would be %.9g; if that \"score\" is about one deadline, name its "
-            "part in a column \"part\"",
-            score, member_number(row, "lowered_from"));
-    }
-
     /* Feedback goes to the whole team, so it omits a member's own score. */
     if (json_object_get(row, "team_score") &&
         member_number(row, "team_score") != score) {
@@ -132,7 +126,7 @@ static bool any_awaits(const json_t *rows, enum acceptance what)
 }
 
 /* Name only the words that would settle some grade of this batch. */
-static void say_how_to_accept(const json_t *rows)
+static void say_how_to_accept(const json_t *rows, bool is_term)
 {
     char *words = NULL;
     for (enum acceptance what = 0; acceptance_words[what]; what++) {
@@ -144,10 +138,10 @@ static void say_how_to_accept(const json_t *rows)
 
     if (words) {
         remark(REMARK_NOTE, NULL,
-               "to accept a provisional grade, add a row to your --corrections "
+               "to accept a provisional grade, add a row to your %s "
                "with %s in the column \"accept\", and a \"reason\" "
                "(docs/deadlines.md)%s",
-               words,
+               is_term ? "decisions.csv" : "--corrections", words,
                any_awaits(rows, ACCEPT_BUDGET)
                    ? "; to run what was left out, raise \"budget_s\""
                    : "");
@@ -226,7 +220,7 @@ void review_class(const json_t *class, const struct records *records,
 
     compiler_remarks_add(rows);
     review_test_faults(rows);
-    say_how_to_accept(rows);
+    say_how_to_accept(rows, json_object_get(records_deadline(records), "name"));
     review_rafts(rows, records->roster.student_count);
     review_missing(&records->roster);
     if (records->book.table.path) {

@@ -18,6 +18,7 @@ struct student *roster_add_student(struct roster *roster, const char *name,
     student->name = lab_xstrdup(name);
     student->path = lab_xstrdup(path);
     student->standing = json_object();
+    student->facts = json_object();
     *APPEND_TO(roster->students, roster->student_count) = student;
     return student;
 }
@@ -51,6 +52,25 @@ struct person *roster_add_person(struct roster *roster, struct student *student,
     return person;
 }
 
+void roster_learn(struct roster *roster, size_t person, const json_t *known)
+{
+    const json_t *text;
+    json_t *own = roster->people[person]->known;
+    for (size_t i = 0; (text = member_at(known, "names", i)); i++) {
+        ids_add_name(own, json_string_value(text));
+        matching_add_name(roster, person, json_string_value(text));
+    }
+
+    for (enum id_kind kind = 0; kind < ID_KINDS; kind++) {
+        for (size_t i = 0; (text = json_array_get(ids_of(known, kind), i));
+             i++) {
+            ids_add(own, kind, json_string_value(text));
+            matching_add_id(roster, person, id_words[kind],
+                            json_string_value(text));
+        }
+    }
+}
+
 json_t *roster_standing(const struct person *person)
 {
     return person->student ? person->student->standing : person->standing;
@@ -63,6 +83,7 @@ static void student_free(struct student *student)
     free(student->time);
     free(student->upload);
     json_decref(student->standing);
+    json_decref(student->facts);
     free(student);
 }
 

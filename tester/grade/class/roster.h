@@ -25,11 +25,13 @@ enum layout {
 /* One row of the grades: the work of a person or a team. */
 struct student {
     char *name;       /* unique, and fit for the name of a folder */
-    char *path;       /* a folder, an archive or a .c file */
+    char *path;       /* a folder, an archive or a .c file; "": they are lost */
     json_t *standing; /* grade/standing.h */
     char *time;       /* from the download, as written there; or NULL */
     bool is_on_time;  /* as Canvas marks it */
     char *upload;     /* Canvas: the file that feedback answers */
+    json_t *facts;    /* which upload this is: resubmissions.h */
+    bool is_confirmed; /* the staff have given a time for exactly that one */
 };
 
 struct person {
@@ -41,6 +43,9 @@ struct person {
     /* Of a member of a team: the standing by their own past and corrections of
      * parts, if that differs from the team's; else NULL. */
     json_t *alone;
+    /* Of somebody who has handed in nothing: their last "result" in this lab
+     * (deadline.h), borrowed; or NULL. */
+    const json_t *last_result;
     bool is_team;    /* the download names a team, not its members */
     bool is_listed;  /* in the class list or the grade book */
     size_t book_row; /* in the grade book; 0: none */
@@ -60,6 +65,10 @@ struct student *roster_add_student(struct roster *roster, const char *name,
                                    const char *path);
 struct person *roster_add_person(struct roster *roster, struct student *student,
                                  const char *name, const char *id);
+
+/* Make a person, given by number, findable by all that an entry of a deadline
+ * knows about them (ids.h). */
+void roster_learn(struct roster *roster, size_t person, const json_t *known);
 
 /* Give the people of a submission another one, and free the first. */
 void roster_replace(struct roster *roster, struct student *old,

@@ -2,11 +2,11 @@
  * Layer: tester/grade/class. See staff_rows.h. */
 #include "tester/grade/class/staff_rows.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/bytes.h"
 #include "tester/grade/class/given_table.h"
-#include "tester/grade/class/grades_cells.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/mentions.h"
@@ -88,6 +88,41 @@ bool reading_give_time(struct reading *r, const char *member, const char *part,
     return reading_time(r, text, &when) && reading_give(r, member, part, when);
 }
 
+/* Without a part, they are free late days. */
+static bool give_days(struct reading *r, const char *headings, const char *part)
+{
+    enum { DAYS_MAX = 365, DAY_S = 86400 };
+    bool are_free = part == NULL;
+    double days = 0;
+    char *cell = reading_cell(r, table_column(&r->table, headings));
+    bool ok = true;
+    if (!cell_is_blank(cell) &&
+        (!table_number(cell, &days) || days < 0 || days > DAYS_MAX ||
+         (are_free && days != floor(days)))) {
+        ok = table_complain(&r->table, r->row,
+                            "'%s' must be a %snumber of days from 0 to %d",
+                            cell, are_free ? "whole " : "", DAYS_MAX);
+    } else if (!cell_is_blank(cell)) {
+        ok = are_free ? reading_give(r, "late_days", "", (time_t)days)
+                      : reading_give(r, "extra_days", part,
+                                     (time_t)round(days * DAY_S));
+    }
+    free(cell);
+    return ok;
+}
+
+bool reading_extension(struct reading *r, const char *headings_of_until,
+                       const char *part)
+{
+    char *until = reading_cell(r, table_column(&r->table, headings_of_until));
+    bool ok =
+        (cell_is_blank(until) || reading_give_time(r, "until", part, until)) &&
+        give_days(r, HEADINGS_OF_DAYS, part) &&
+        give_days(r, HEADINGS_OF_LATE_DAYS, NULL);
+    free(until);
+    return ok;
+}
+
 static bool read_part(struct reading *r)
 {
     char *cell = reading_cell(r, r->part_column);
@@ -128,46 +163,26 @@ static void add_mention(struct mentions *all, size_t row, json_t *identity)
     all->at[all->count++] = (struct mention){.row = row, .identity = identity};
 }
 
-/* A team's row in a copy of grades.csv lists its members, who may have other
- * partners and another submission by now. It lists only the ids that exist. */
-static bool add_members(const struct reading *r, struct mentions *all)
-{
-    json_t *names = grades_list(&r->table, r->row, "name");
-    json_t *ids = grades_list(&r->table, r->row, "id");
-    size_t count = json_array_size(names);
-    for (size_t i = 0; count > 1 && i < count; i++) {
-        json_t *name = json_array_get(names, i);
-        json_t *id =
-            json_array_get(ids, json_array_size(ids) == count ? i : count);
-        add_mention(all, r->row,
-                    json_pack("{s:[O], s:O, s:[O*], s:[s]}", "names", name,
-                              "label", name, "ids", id, "kinds", "id"));
-    }
-    json_decref(names);
-    json_decref(ids);
-    return count > 1;
-}
-
 static struct mentions mentions_of(struct reading *r)
 {
     struct mentions all = {NULL, 0};
-    bool is_grades = matching_is_grades(&r->table);
     for (r->row = r->table.first; r->row < r->table.count; r->row++) {
-        if (matching_is_filler(r->tables->roster, &r->table, r->row)) {
+        if (matching_is_filler(r->tables->roster, &r->table, r->row) ||
+            (r->is_wanted && !r->is_wanted(r))) {
             continue;
         }
         json_t *identity = matching_identity(&r->table, r->row, r->other);
         if (!says_something(r)) {
-            if (identity && r->is_grant && !is_grades) {
+            if (identity && r->is_grant) {
                 remark(REMARK_INPUT, NULL,
                        "%s:%d: the row for '%s' is empty, so it "
                        "changes nothing",
                        r->table.path, table_line(&r->table, r->row),
                        member_text(identity, "label"));
-            } else if (identity && !r->is_grant) {
+            } else if (identity) {
                 others_add_row(r->tables->others, identity);
             }
-        } else if (!is_grades || !add_members(r, &all)) {
+        } else {
             add_mention(&all, r->row, json_incref(identity));
         }
         json_decref(identity);
@@ -194,8 +209,7 @@ static void learn_ids(const struct reading *r, const struct mention *mention)
 {
     const struct roster *roster = r->tables->roster;
     const struct person *person = roster->people[r->person];
-    bool is_sure = mention->match.person >= 0 && !person->is_team &&
-                   !matching_is_grades(&r->table);
+    bool is_sure = mention->match.person >= 0 && !person->is_team;
 
     /* Only then can another person have that submission. */
     bool may_be_team = mention->match.by_submission &&
@@ -218,8 +232,7 @@ static void learn_ids(const struct reading *r, const struct mention *mention)
  */
 static bool may_enrol(const struct reading *r)
 {
-    return r->is_grant && r->tables->is_whole_class && !r->table.is_old &&
-           !matching_is_grades(&r->table);
+    return r->is_grant && r->tables->is_whole_class && !r->table.is_old;
 }
 
 static bool read_mention(struct reading *r, const struct mention *mention,
@@ -231,10 +244,7 @@ static bool read_mention(struct reading *r, const struct mention *mention,
     r->names_submission = names_submission(r);
     if (r->person == MATCH_NOBODY) {
         /* Without the class list, a team is known only by its submission. */
-        char *submission =
-            matching_is_grades(&r->table)
-                ? reading_cell(r, table_column(&r->table, "submission"))
-                : matching_repository(&r->table, r->row);
+        char *submission = matching_repository(&r->table, r->row);
         if (roster_find(r->tables->roster, submission)) {
             r->person =
                 matching_find_name(r->tables->roster, submission).person;
@@ -279,8 +289,7 @@ static bool has_only_parts(struct reading *r, size_t column)
 /* Without its part, a row would apply to the whole lab. */
 static bool overlooks_no_parts(struct reading *r)
 {
-    if (!r->is_grant || r->part_column >= 0 || r->table.is_old ||
-        matching_is_grades(&r->table)) {
+    if (!r->is_grant || r->part_column >= 0 || r->table.is_old) {
         return true;
     }
 
@@ -341,6 +350,10 @@ struct reading *reading_begin(const struct staff_tables *tables,
 {
     struct table table;
     bool was_read = given_table_read(&table, tables->options, path, headings);
+    if (was_read && matching_is_grades(&table)) {
+        complain("%s has the grades of a batch, and %s", path, ADVICE_ON_TERMS);
+        was_read = false;
+    }
     return reading_of(tables, &table, was_read);
 }
 
@@ -368,10 +381,12 @@ bool reading_knows_all(const struct reading *r)
         return true;
     }
 
-    complain("in %s, nobody is known as %s; use the names in grades.csv. To "
-             "add somebody who has "
-             "handed in nothing, give --class a list with a column \"name\"",
-             r->table.path, r->strangers);
+    complain(
+        "in %s, nobody is known as %s; use the names in grades.csv. To "
+        "add somebody who has handed in nothing, %s with a column \"name\"",
+        r->table.path, r->strangers,
+        r->tables->options->term.deadline ? "give that deadline a teams.csv"
+                                          : "give --class a list");
     return false;
 }
 

@@ -1,5 +1,5 @@
 /* staff_rows.h - goes through the rows of one of the staff's tables, and finds
- * the people that they mean. For staff_tables.c and corrections.c.
+ * the people that they mean. For the readers of those tables.
  * Layer: tester/grade/class. Not thread-safe; blocks on the disk. Functions
  * that return false have printed why. */
 #ifndef TESTER_GRADE_CLASS_STAFF_ROWS_H
@@ -21,10 +21,13 @@ struct reading {
     json_t *collected; /* a borrowed list, for the use of read_row */
     char *strangers;   /* rows that fit nobody */
     bool is_grant;     /* each row should change something for somebody */
+    bool (*is_wanted)(struct reading *r); /* is the row? NULL: all are */
+    void *context;                        /* for that function and read_row */
     size_t row;
     int person;
     bool names_submission; /* rather than one of its people */
     const char *label, *part;
+    json_t *tests; /* the set that a correction covers, borrowed; or NULL */
 };
 
 /* NULL: the file cannot be read. */
@@ -67,5 +70,11 @@ bool reading_give(struct reading *r, const char *member, const char *part,
                   time_t value);
 bool reading_give_time(struct reading *r, const char *member, const char *part,
                        const char *text);
+
+/* Read the row's extension for a part, from the columns of these headings. */
+#define HEADINGS_OF_DAYS      "days extension extensiondays extradays"
+#define HEADINGS_OF_LATE_DAYS "latedays latedaysleft freedays freelatedays"
+bool reading_extension(struct reading *r, const char *headings_of_until,
+                       const char *part);
 
 #endif

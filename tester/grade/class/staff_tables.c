@@ -3,11 +3,11 @@
 #include "tester/grade/class/staff_tables.h"
 
 #include <fnmatch.h>
-#include <math.h>
 #include <string.h>
 
 #include "base/bytes.h"
 #include "tester/grade/class/matching.h"
+#include "tester/grade/class/resubmissions.h"
 #include "tester/grade/class/same_ids.h"
 #include "tester/grade/class/staff_rows.h"
 #include "tester/grade/remarks.h"
@@ -19,8 +19,6 @@
     "time submitted submittedat submissiontime lastmodifiedsubmission "        \
     "timestamp createdat datetime"
 #define HEADINGS_OF_DEADLINES "until deadline due duedate newdeadline"
-#define HEADINGS_OF_DAYS      "days extension extensiondays extradays"
-#define HEADINGS_OF_LATE_DAYS "latedays latedaysleft freedays freelatedays"
 
 const char *staff_tables_part(const struct rubric *rubric, const char *name)
 {
@@ -66,10 +64,15 @@ time_t staff_tables_deadline(const struct rubric *rubric, const json_t *names,
 
 /* ---- Times --------------------------------------------------------------*/
 
+bool staff_tables_is_worksheet(const struct table *table)
+{
+    return table_column(table, "lastmodifiedsubmission") >= 0;
+}
+
 static bool looks_like_time(const char *cell)
 {
     return fnmatch("*[0-9]:[0-9][0-9]*", cell, 0) == 0 ||
-           strcasecmp(cell, "on time") == 0;
+           strncasecmp(cell, "on time", strlen("on time")) == 0;
 }
 
 static bool has_time(struct reading *r, size_t column)
@@ -146,7 +149,7 @@ static bool read_moodle_deadline(const struct reading *r, time_t *until)
         *end = '\0';
     }
 
-    bool is_worksheet = table_column(table, "lastmodifiedsubmission") >= 0;
+    bool is_worksheet = staff_tables_is_worksheet(table);
     char *due =
         reading_cell(r, is_worksheet ? table_column(table, "duedate") : -1);
 
@@ -225,6 +228,39 @@ static void compare_with_tag(struct reading *r)
     free(tag);
 }
 
+/* A time with a tag is about that upload alone, and so outranks any other. */
+static bool give_time(struct reading *r, const char *part, char *cell)
+{
+    struct student *student = r->tables->roster->people[r->person]->student;
+    const char *tag = tag_cut(cell);
+    bool is_clock = fnmatch("*[0-9][0-9][0-9][0-9]*:*", cell, 0) != 0;
+    char *date = reading_cell(r, is_clock ? r->date_column : -1);
+    char *text = text_of("%s%s%s", date, date[0] ? " " : "", cell);
+    char *confirmed =
+        text_of("confirmed %s/%s", part, student ? student->name : "");
+
+    time_t when;
+    bool ok = reading_time(r, text, &when);
+    if (ok && tag && tag_fits(tag, student)) {
+        standing_set(student->standing, "submitted", part, when);
+        json_object_set_new(r->given, confirmed, json_true());
+        student->is_confirmed = true;
+    } else if (ok && !tag && !json_object_get(r->given, confirmed)) {
+        ok = reading_give(r, "submitted", part, when);
+    }
+
+    if (ok && student && !part[0] && staff_tables_is_worksheet(&r->table)) {
+        member_set_number(
+            student->facts, "platform_time",
+            (double)standing_get(student->standing, "submitted", ""));
+    }
+
+    free(confirmed);
+    free(text);
+    free(date);
+    return ok;
+}
+
 static bool read_time_row(struct reading *r)
 {
     bool ok = read_moodle_extension(r);
@@ -232,13 +268,7 @@ static bool read_time_row(struct reading *r)
         const char *part = r->time_parts[k];
         char *cell = part ? reading_cell(r, (int)k) : NULL;
         if (cell && !cell_is_blank(cell)) {
-            bool is_clock = fnmatch("*[0-9][0-9][0-9][0-9]*:*", cell, 0) != 0;
-            char *date = reading_cell(r, is_clock ? r->date_column : -1);
-            char *text = text_of("%s%s%s", date, date[0] ? " " : "", cell);
-            part = part[0] ? part : r->part;
-            ok = reading_give_time(r, "submitted", part, text);
-            free(text);
-            free(date);
+            ok = give_time(r, part[0] ? part : r->part, cell);
         }
         free(cell);
     }
@@ -246,6 +276,23 @@ static bool read_time_row(struct reading *r)
         compare_with_tag(r);
     }
     return ok;
+}
+
+/* The class may no longer have the person of such a row. */
+static bool is_no_withdrawal(struct reading *r)
+{
+    bool is_withdrawal = false;
+    for (size_t k = 0; k < r->table.columns; k++) {
+        char *cell = r->time_parts[k] ? reading_cell(r, (int)k) : NULL;
+        if (cell &&
+            strncasecmp(cell, TAG_WITHDRAWN, strlen(TAG_WITHDRAWN)) == 0) {
+            json_object_set_new(r->tables->withdrawn,
+                                cell + strlen(TAG_WITHDRAWN), json_true());
+            is_withdrawal = true;
+        }
+        free(cell);
+    }
+    return !is_withdrawal;
 }
 
 /* Headings in another language name nobody and hold no time. */
@@ -270,6 +317,7 @@ bool staff_tables_read_times(const struct staff_tables *tables,
         return false;
     }
     r->file_part = part;
+    r->is_wanted = is_no_withdrawal;
     skip_unknown_headings(r);
     find_part_column(r);
     return reading_end(
@@ -311,45 +359,16 @@ bool staff_tables_add_timed_parts(const struct rubric *rubric, const char *path,
 
 /* ---- Extensions ---------------------------------------------------------*/
 
-static bool give_days(struct reading *r, const char *headings, bool are_free)
-{
-    enum { DAYS_MAX = 365, DAY_S = 86400 };
-    double days = 0;
-    char *cell = reading_cell(r, table_column(&r->table, headings));
-    bool ok = true;
-    if (!cell_is_blank(cell) &&
-        (!table_number(cell, &days) || days < 0 || days > DAYS_MAX ||
-         (are_free && days != floor(days)))) {
-        ok = table_complain(&r->table, r->row,
-                            "'%s' must be a %snumber of days from 0 to %d",
-                            cell, are_free ? "whole " : "", DAYS_MAX);
-    } else if (!cell_is_blank(cell)) {
-        ok = are_free ? reading_give(r, "late_days", "", (time_t)days)
-                      : reading_give(r, "extra_days", r->part,
-                                     (time_t)round(days * DAY_S));
-    }
-    free(cell);
-    return ok;
-}
-
 static bool read_extension_row(struct reading *r)
 {
-    char *until =
-        reading_cell(r, table_column(&r->table, HEADINGS_OF_DEADLINES));
-    bool ok = (cell_is_blank(until) ||
-               reading_give_time(r, "until", r->part, until)) &&
-              give_days(r, HEADINGS_OF_DAYS, false) &&
-              give_days(r, HEADINGS_OF_LATE_DAYS, true);
-    free(until);
-    return ok;
+    return reading_extension(r, HEADINGS_OF_DEADLINES, r->part);
 }
 
 /* A mistyped heading must not cost a student the extension. */
 static void warn_of_unknown_columns(const struct reading *r)
 {
-    bool is_grades = matching_is_grades(&r->table);
     bool has_names = table_column(&r->table, HEADINGS_OF_PEOPLE) >= 0;
-    for (size_t k = 0; !is_grades && has_names && k < r->table.columns; k++) {
+    for (size_t k = 0; has_names && k < r->table.columns; k++) {
         char *heading = table_cell(&r->table, r->table.first - 1, k);
         if (!r->other[k] && heading[0] != '\0' &&
             !same_ids_kind(&r->table, k) &&
@@ -389,7 +408,5 @@ bool staff_tables_read_extensions(const struct staff_tables *tables,
         warn_of_unknown_columns(r);
     }
 
-    /* The grades of another lab also list those who have left since. */
-    bool may_have_strangers = r->table.is_old || matching_is_grades(&r->table);
-    return reading_end(r, ok && (may_have_strangers || reading_knows_all(r)));
+    return reading_end(r, ok && (r->table.is_old || reading_knows_all(r)));
 }

@@ -6,9 +6,16 @@
 #define TESTER_GRADE_CLASS_STAFF_TABLES_H
 
 #include "tester/grade/class/roster.h"
+#include "tester/grade/class/table.h"
 #include "tester/run/rubric/rubric.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/timestamp.h"
+
+/* Ends the message about any way in which batches were once linked. */
+#define ADVICE_ON_TERMS                                                        \
+    "a batch inherits nothing from another; grade several deadlines with "     \
+    "'raftlab term COURSE', after 'raftlab term COURSE --import DIR...' for "  \
+    "the batches that you have (docs/deadlines.md)"
 
 struct staff_tables {
     struct roster *roster;
@@ -20,11 +27,15 @@ struct staff_tables {
     struct time_hints hints;
     bool is_whole_class; /* so a row that fits nobody is worth a word */
     time_t deadline;     /* see staff_tables_deadline() */
+    json_t *withdrawn;   /* the set of tags that tables of times withdraw */
 };
 
 /* part: the one that the whole file is about, or "". */
 bool staff_tables_read_times(const struct staff_tables *tables,
                              const char *path, const char *part);
+
+/* Is it Moodle's worksheet, which has the times of the uploads? */
+bool staff_tables_is_worksheet(const struct table *table);
 
 /* In a whole class, a row that fits nobody is an error. */
 bool staff_tables_read_extensions(const struct staff_tables *tables,

@@ -241,12 +241,12 @@ static void add_outcome(json_t *summary, const json_t *report)
 json_t *summary_of(const json_t *report)
 {
     static const char *const names[] = {
-        "status",      "score",          "score_before_corrections",
-        "parts",       "not_applicable", "not_judged",
-        "raft_below",  "late_days_left", "over_budget",
-        "provisional", "inapplicable",   "passed_later",
-        "not_passed",  "test_faults",    "unexplained_value",
-        NULL};
+        "status",       "score",          "score_before_corrections",
+        "parts",        "not_applicable", "not_judged",
+        "raft_below",   "late_days_left", "over_budget",
+        "provisional",  "inapplicable",   "passed_later",
+        "not_passed",   "test_faults",    "unexplained_value",
+        "sources_hash", "kept_from",      NULL};
     const json_t *row;
     json_t *failed = json_object();
     json_t *summary = json_pack("{s:o}", "failed", failed);

@@ -129,7 +129,8 @@ static char *from_code_page(struct table_file file, struct bytes raw,
     if (!file.encoding) {
         complain(
             "%s:%zu: the row '%s' is not UTF-8%s; save the file as \"CSV "
-            "UTF-8\", or name its code page, as in --encoding %s",
+            "UTF-8\", or name its code page, as in --encoding %s, or "
+            "\"encoding\" in course.json",
             file.path, survey.first_number, survey.first,
             is_binary
                 ? ", so this is not a text file, or is UTF-16 without its mark"

@@ -128,6 +128,20 @@ static bool is_zone(const json_t *value)
            timestamp_zone_exists(json_string_value(value));
 }
 
+static bool check_columns(struct course *course, json_t *columns)
+{
+    const char *deadline;
+    json_t *heading;
+    bool ok = json_is_object(columns);
+    json_object_foreach(columns, deadline, heading)
+    {
+        ok &= json_string_length(heading) > 0;
+    }
+    return ok ||
+           wrong(course, ".columns: must give deadlines their headings in "
+                         "the grade book, as in {\"2A\": \"Elections\"}");
+}
+
 static bool check_members(struct course *course)
 {
     const char *key;
@@ -165,17 +179,32 @@ static bool check_members(struct course *course)
                     ".zone: must be a zone such as "
                     "\"America/New_York\" that this machine's tzdata has");
             }
-        } else if (strcmp(key, "seeds_by_lab") == 0) {
+        } else if (strcmp(key, "seeds_by_lab") == 0 ||
+                   strcmp(key, "carry_late_days") == 0) {
             if (!json_is_boolean(value)) {
-                return wrong(course, ".seeds_by_lab: must be true or false");
+                return wrong(course, ".%s: must be true or false", key);
+            }
+        } else if (strcmp(key, "encoding") == 0) {
+            if (json_string_length(value) == 0) {
+                return wrong(course, ".encoding: must be the name of a code "
+                                     "page, such as \"windows-1250\"");
+            }
+        } else if (strcmp(key, "dates") == 0) {
+            if (!member_is(course->top, key, "dmy") &&
+                !member_is(course->top, key, "mdy")) {
+                return wrong(course, ".dates: must be \"dmy\" or \"mdy\"");
+            }
+        } else if (strcmp(key, "columns") == 0) {
+            if (!check_columns(course, value)) {
+                return false;
             }
         } else if (strcmp(key, "format") != 0 && strcmp(key, "labs") != 0 &&
                    strcmp(key, "note") != 0) {
             return wrong(course,
                          ".%s: unknown member; allowed here: format secret "
                          "labs tests given given_parts seeds_by_lab compiler "
-                         "zone. A rubric's "
-                         "members go into its lab",
+                         "zone dates encoding columns carry_late_days. A "
+                         "rubric's members go into its lab",
                          key);
         }
     }

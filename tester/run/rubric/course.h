@@ -13,6 +13,11 @@
 #define COURSE_FILE     "course.json"
 #define COURSE_KEY_FILE "seal.key"
 
+/* What the staff give to a term, and the headings that its decisions need. */
+#define COURSE_UPLOADS     "uploads"
+#define COURSE_DECISIONS   "decisions.csv"
+#define DECISIONS_HEADINGS "name,deadline,days,until,points,score,accept,reason"
+
 struct course {
     char *folder, *path; /* path: of its COURSE_FILE */
     json_t *top;
@@ -53,10 +58,15 @@ bool course_rubric(const struct course *course, const char *lab,
 void course_hide_parts(json_t *top, const json_t *changes,
                        struct rubric *rubric);
 
-/* The names of the parts of that rubric, for a lab with a folder. Unlike the
+/* The names of the parts of that rubric, in their order. Unlike the
  * rubric itself, they need no program with the lab's tests. The caller releases
  * the list, which is empty if the file cannot be read. */
 json_t *course_part_names(const struct course *course, const char *lab);
+
+/* The rubric that the course changes for this lab, or the one that it names in
+ * its place, as a document for the caller to release. It needs no program with
+ * the lab's tests. NULL: the file cannot be read. */
+json_t *course_file_of_lab(const struct course *course, const char *lab);
 
 /* Print a warning for each thing in the course that is allowed, but hardly
  * meant. The rubric is what course_rubric() has made for this lab. */

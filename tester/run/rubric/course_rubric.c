@@ -531,17 +531,28 @@ static char *path_in(const struct course *course, const char *name)
                           : text_of("%s/%s", course->folder, name);
 }
 
+json_t *course_file_of_lab(const struct course *course, const char *lab)
+{
+    const char *named = json_string_value(json_object_get(course->labs, lab));
+    if (!named && !course_has_folder(course, lab)) {
+        return rubric_file_of_lab(lab);
+    }
+
+    char error[256];
+    char *path = named ? path_in(course, named)
+                       : text_of("%s/labs/%s/rubric.json", course->folder, lab);
+    json_t *top =
+        rubric_load(path, "a rubric", "a JSON object", error, sizeof(error));
+    free(path);
+    return top;
+}
+
 json_t *course_part_names(const struct course *course, const char *lab)
 {
-    char error[256];
     const char *name;
     json_t *changes = json_object_get(course->labs, lab), *part;
     json_t *changed = json_object_get(changes, "parts");
-    char *path = json_is_string(changes)
-                     ? path_in(course, json_string_value(changes))
-                     : text_of("%s/labs/%s/rubric.json", course->folder, lab);
-    json_t *top =
-        rubric_load(path, "a rubric", "an object", error, sizeof(error));
+    json_t *top = course_file_of_lab(course, lab);
     json_t *parts = json_object_get(top, "parts"), *names = json_array();
     for (size_t i = 0; (part = json_array_get(parts, i)) != NULL; i++) {
         name = member_text(part, "name");
@@ -559,7 +570,6 @@ json_t *course_part_names(const struct course *course, const char *lab)
         }
     }
     json_decref(top);
-    free(path);
     return names;
 }
 

@@ -332,18 +332,28 @@ const struct item *rubric_item_named(const struct rubric *rubric,
     return NULL;
 }
 
+uint64_t rubric_seed_of(const char *text)
+{
+    enum { DIGITS = 13 }; /* 52 bits */
+    struct digest digest = digest_of(bytes_of_text(text));
+    digest.hex[DIGITS] = '\0';
+    return strtoull(digest.hex, NULL, 16);
+}
+
 uint64_t rubric_first_seed(const struct rubric *rubric, const struct item *item)
 {
-    enum { DIGITS = 13 }; /* 52 bits: exact as a number of JSON */
+    if (rubric->first_seeds) {
+        return rubric->first_seeds[item_is_open(item)];
+    }
     if (!rubric->secret) {
         return rubric->seed;
     }
+
     char *text = text_of("%d %" PRIu64 " %s", item_is_open(item), rubric->seed,
                          rubric->secret);
-    struct digest digest = digest_of(bytes_of_text(text));
+    uint64_t seed = rubric_seed_of(text);
     free(text);
-    digest.hex[DIGITS] = '\0';
-    return strtoull(digest.hex, NULL, 16);
+    return seed;
 }
 
 char *scenario_text_of(const struct lab_test *test)

@@ -97,3 +97,23 @@ json_t *rubric_expanded(const struct rubric *rubric)
     }
     return top;
 }
+
+enum item_kind rubric_row_kind(const json_t *row)
+{
+    enum item_kind kind = ITEM_TEST;
+    while (kind < ITEM_SEARCH && !json_object_get(row, item_words[kind])) {
+        kind++;
+    }
+    return kind;
+}
+
+const char *rubric_row_name(const json_t *row)
+{
+    enum item_kind kind = rubric_row_kind(row);
+    if (json_object_get(row, "name")) {
+        return member_text(row, "name");
+    }
+    return kind <= ITEM_SCENARIO
+               ? text_base_name(member_text(row, item_words[kind]))
+               : item_words[kind];
+}

@@ -77,6 +77,8 @@ bool course_start(const char *folder)
     } entries[] = {{COURSE_FILE, text},
                    {COURSE_KEY_FILE, key},
                    {".gitattributes", STARTER_ATTRIBUTES},
+                   {COURSE_DECISIONS, DECISIONS_HEADINGS "\r\n"},
+                   {COURSE_UPLOADS, NULL},
                    {"hidden", NULL},
                    {"students", NULL}};
     enum { ENTRIES = sizeof(entries) / sizeof(entries[0]) };

@@ -27,6 +27,7 @@ enum {
 };
 
 struct code_ran; /* code_ran.h */
+struct json_t;
 
 /* Files of extensions or of corrections, all of which apply. */
 struct decision_files {
@@ -124,19 +125,28 @@ struct options {
         const char *encoding; /* of the CSV files that are not Unicode */
         /* Those that a batch recorded before 0.10. It ends with NULL. */
         const char *const *old_tables;
-        const char *previous; /* the folder of the batch before this one */
         const char *column, *zone, *dates;
         const char *batch; /* appeal: the folder whose options apply */
         bool rubric_given; /* even as the built-in one */
-        bool check;        /* batch: only unpack and compile */
-        bool later;        /* batch: also regrade the batches that follow */
+        bool check;        /* batch: only unpack and compile; term: preview */
         bool expand;       /* rubric: print a row for each item */
         bool failed_first; /* grade: see grade/retry.h */
 
         const char *kept_rubric; /* its tests apply: grade/kept_rubric.h */
-        bool keeps_rubric_once;  /* but not in the next regrade */
         bool names_recalled;     /* from the last batch, rather than typed */
+        bool times_recalled;     /* likewise */
+        bool may_lack_times;     /* as that batch did, before 0.10 */
     } grade;
+    struct {
+        bool imports;      /* the names after the course are batches */
+        const char *rerun; /* a deadline or a lab; NULL: none */
+        /* Of the deadline that is being graded; NULL outside a term: */
+        const char *deadline;
+        const uint64_t *first_seeds; /* as in struct rubric */
+        /* The lab as the course defined it when the rubric was kept; see
+         * grade/revision.h. NULL: that rubric applies as it is. */
+        const struct json_t *definition;
+    } term;
     struct { /* handout, autograder; NULL: not given */
         const char *labs, *tests, *rubrics, *machines, *other;
         int minutes;

@@ -1,6 +1,6 @@
 /* grades_cells.c - reads the cells of a grades.csv.
- * Layer: tester/grade/class. See grades_cells.h. */
-#include "tester/grade/class/grades_cells.h"
+ * Layer: tester/grade/term. See grades_cells.h. */
+#include "tester/grade/term/grades_cells.h"
 
 #include <string.h>
 

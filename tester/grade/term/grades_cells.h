@@ -1,8 +1,8 @@
 /* grades_cells.h - reads the cells of a grades.csv as a batch has written them.
- * Layer: tester/grade/class. Thread-safe; nothing blocks or fails. The caller
+ * Layer: tester/grade/term. Thread-safe; nothing blocks or fails. The caller
  * owns the results, which are empty if there is no such column. */
-#ifndef TESTER_GRADE_CLASS_GRADES_CELLS_H
-#define TESTER_GRADE_CLASS_GRADES_CELLS_H
+#ifndef TESTER_GRADE_TERM_GRADES_CELLS_H
+#define TESTER_GRADE_TERM_GRADES_CELLS_H
 
 #include "tester/grade/class/table.h"
 

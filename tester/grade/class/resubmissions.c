@@ -1,0 +1,383 @@
+/* resubmissions.c - keeps each time and each acceptance with its own upload.
+ * Layer: tester/grade/class. See resubmissions.h. */
+#include "tester/grade/class/resubmissions.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "tester/grade/class/deadline.h"
+#include "tester/grade/class/people.h"
+#include "tester/grade/class/upload_tree.h"
+#include "tester/grade/remarks.h"
+#include "tester/grade/standing.h"
+#include "tester/run/intake/submission.h"
+#include "tester/util/text.h"
+
+/* ---- Tags -----------------------------------------------------------------*/
+
+const char *tag_cut(char *cell)
+{
+    char *at = strcasestr(cell, TAG_FOR);
+    if (!at) {
+        return NULL;
+    }
+    *at = '\0';
+    return at + strlen(TAG_FOR);
+}
+
+/* The command "grade" compares no uploads, and so gives them no tags. */
+bool tag_fits(const char *tag, const struct student *student)
+{
+    return student &&
+           (!json_object_get(student->facts, "tag") ||
+            strcasecmp(tag, member_text(student->facts, "tag")) == 0);
+}
+
+/* Several students may hand in the same files. */
+void tag_set(struct student *student, const char *hash)
+{
+    enum { DIGITS = 8 };
+    char *text = text_of("%s/%s", student->name, hash);
+    struct digest tag = digest_of(bytes_of_text(text));
+    tag.hex[DIGITS] = '\0';
+    member_set_text(student->facts, "tag", tag.hex);
+    free(text);
+}
+
+/* ---- Which upload is which ------------------------------------------------*/
+
+static json_t *last_upload(const struct resubmissions *found, const char *name)
+{
+    return json_object_get(json_object_get(found->last, "uploads"), name);
+}
+
+static void add_earlier(struct resubmissions *found, const char *submission,
+                        const char *earlier)
+{
+    json_t *names = json_object_get(found->earlier, submission);
+    if (last_upload(found, earlier)) {
+        json_object_set(names, earlier, last_upload(found, earlier));
+    }
+}
+
+/* On Gradescope, each upload has a new name. */
+static void find_earlier(struct resubmissions *found)
+{
+    const struct roster *roster = found->tables->roster;
+    json_t *now = json_object();
+    deadline_set_class(now, roster);
+    json_t *both = json_pack("[O, o]", found->last, now);
+    struct people *people = people_join(both);
+
+    for (size_t i = 0; i < roster->people_count; i++) {
+        const struct student *student = roster->people[i]->student;
+        struct person_at then;
+        if (student &&
+            people_find(people, (struct person_at){1, i}, 0, &then)) {
+            add_earlier(found, student->name,
+                        member_text(people_entry(people, then), "submission"));
+        } else if (student) {
+            add_earlier(found, student->name, student->name);
+        }
+    }
+
+    people_free(people);
+    json_decref(both);
+}
+
+/* A new report in PDF, or a new archive of the same files, is no other code. */
+static bool has_code_of(const struct resubmissions *found,
+                        const struct student *student, const json_t *upload)
+{
+    if (member_is(upload, "content", member_text(student->facts, "content"))) {
+        return true;
+    }
+
+    struct assignment assignment = assignment_of(found->tables->rubric);
+    struct submission submission;
+    bool has = submission_read(&submission, student->path, &assignment) &&
+               submission.refusal[0] == '\0' &&
+               (member_is(upload, "sources_hash", submission.hash.hex) ||
+                member_is(upload, "sources_hash", submission.first_hash.hex));
+    submission_free(&submission);
+    return has;
+}
+
+void resubmissions_describe(struct student *student)
+{
+    char *file = upload_tree_file(student->path);
+    member_set_text(student->facts, "file", file);
+    member_set_text(student->facts, "content",
+                    upload_tree_hash(student->path).text);
+    free(file);
+}
+
+static void identify(const struct resubmissions *found, struct student *student)
+{
+    resubmissions_describe(student);
+    tag_set(student, member_text(student->facts, "content"));
+
+    const char *name;
+    json_t *upload, *earlier = json_object_get(found->earlier, student->name);
+    json_object_foreach(earlier, name, upload)
+    {
+        if (has_code_of(found, student, upload)) {
+            members_copy(student->facts, upload,
+                         (const char *[]){"tag", "sources_hash",
+                                          "is_resubmission", NULL});
+            json_object_set(student->facts, "same_as", upload);
+            return;
+        }
+    }
+
+    if (json_object_size(earlier) > 0) {
+        json_object_set_new(student->facts, "is_resubmission", json_true());
+    }
+}
+
+struct resubmissions resubmissions_find(const struct staff_tables *tables,
+                                        const json_t *last)
+{
+    const struct roster *roster = tables->roster;
+    struct resubmissions found = {tables, last, json_object()};
+    for (size_t i = 0; i < roster->student_count; i++) {
+        json_object_set_new(found.earlier, roster->students[i]->name,
+                            json_object());
+    }
+
+    if (last) {
+        find_earlier(&found);
+    }
+    for (size_t i = 0; i < roster->student_count; i++) {
+        identify(&found, roster->students[i]);
+    }
+    return found;
+}
+
+void resubmissions_free(struct resubmissions *found)
+{
+    json_decref(found->earlier);
+}
+
+/* ---- Times ----------------------------------------------------------------*/
+
+/* Of an upload or a standing; 0: it has none. */
+static time_t latest_time(const json_t *upload)
+{
+    time_t latest = 0;
+    const char *part;
+    json_t *value, *times = json_object_get(upload, "submitted");
+    json_object_foreach(times, part, value)
+    {
+        latest = MAX(latest, (time_t)json_number_value(value));
+    }
+    return latest;
+}
+
+/* In another zone, the same cell is another time. */
+static bool has_same_zone(const struct resubmissions *found)
+{
+    const char *zone = found->tables->hints.zone;
+    return member_is(found->last, "zone", zone ? zone : "");
+}
+
+static void keep_time(struct student *student)
+{
+    const json_t *same = json_object_get(student->facts, "same_as");
+    time_t was = (time_t)member_number(same, "platform_time");
+    time_t is = (time_t)member_number(student->facts, "platform_time");
+    if (was == 0 || (is != 0 && is <= was)) {
+        return;
+    }
+
+    member_set_number(student->facts, "platform_time", (double)was);
+    if (standing_get(student->standing, "submitted", "") != is) {
+        return; /* the staff have given it a time */
+    }
+
+    standing_set(student->standing, "submitted", "", was);
+    if (is != 0) {
+        remark(REMARK_DOUBTFUL_TIME, student->name,
+               "the platform has an upload of %s, but the download has the "
+               "earlier code, which keeps its time; download the uploads again",
+               timestamp_text(is));
+    }
+}
+
+void resubmissions_keep_times(const struct resubmissions *found)
+{
+    const struct roster *roster = found->tables->roster;
+    for (size_t i = 0; has_same_zone(found) && i < roster->student_count; i++) {
+        keep_time(roster->students[i]);
+    }
+}
+
+/* The staff have put back code that this deadline had, with its time. */
+static bool is_restored(const struct resubmissions *found,
+                        const struct student *student)
+{
+    const json_t *upload =
+        element_with(json_object_get(found->last, "replaced"), "tag",
+                     member_text(student->facts, "tag"));
+    return upload && latest_time(upload) == latest_time(student->standing);
+}
+
+/* *old becomes the time of the code that it replaces. */
+static bool lacks_own_time(const struct resubmissions *found,
+                           const struct student *student, time_t *old)
+{
+    const char *name;
+    json_t *upload, *earlier = json_object_get(found->earlier, student->name);
+    *old = STANDING_ON_TIME;
+    json_object_foreach(earlier, name, upload)
+    {
+        *old = MAX(*old, latest_time(upload));
+    }
+
+    bool is_later =
+        latest_time(student->standing) > *old && has_same_zone(found);
+    return json_object_size(earlier) > 0 &&
+           !json_object_get(student->facts, "same_as") && !is_later &&
+           !is_restored(found, student);
+}
+
+/* A time that was accepted once stays valid if the deadline moves. */
+static bool belies_mark(const struct resubmissions *found,
+                        const struct student *student)
+{
+    const json_t *same = json_object_get(student->facts, "same_as");
+    time_t when = latest_time(student->standing);
+    return student->upload && !student->is_on_time && when != 0 &&
+           when <= found->tables->deadline &&
+           !(same && latest_time(same) == when);
+}
+
+static void add_row(char **rows, const char *name, const char *cell,
+                    const json_t *facts)
+{
+    const char *quote = strpbrk(name, ",;") ? "\"" : "";
+    text_add(rows, "    %s%s%s,%s%s\n", quote, name, quote, cell,
+             member_text(facts, "tag"));
+}
+
+static void add_confirmation(char **rows, const struct student *student,
+                             time_t when)
+{
+    char *cell =
+        text_of("%s" TAG_FOR,
+                when == STANDING_ON_TIME ? "on time" : timestamp_text(when));
+    add_row(rows, student->name, cell, student->facts);
+    free(cell);
+}
+
+static void print_rows(char *rows)
+{
+    fprintf(stderr, "    name,submitted\n%s", rows);
+    free(rows);
+}
+
+bool resubmissions_have_times(const struct resubmissions *found,
+                              const char *table)
+{
+    const struct roster *roster = found->tables->roster;
+    char *changed = NULL, *marked = NULL;
+    for (size_t i = 0; i < roster->student_count; i++) {
+        const struct student *student = roster->students[i];
+        time_t old;
+        if (student->is_confirmed) {
+            continue;
+        }
+
+        if (lacks_own_time(found, student, &old)) {
+            add_confirmation(&changed, student, old);
+        } else if (belies_mark(found, student)) {
+            add_confirmation(&marked, student, latest_time(student->standing));
+        }
+    }
+
+    if (changed) {
+        complain("the download has other code than was graded for the students "
+                 "below, and nothing gives it a later time. If it is the wrong "
+                 "download, put the right one back. Otherwise give the time of "
+                 "the new code in %s, or let it keep the old time with these "
+                 "rows there:",
+                 table);
+        print_rows(changed);
+        free(marked);
+    } else if (marked) {
+        complain("Canvas marks the uploads below as late, but their times are "
+                 "not after the deadline. Give their real times in %s, or "
+                 "confirm the present ones with these rows there:",
+                 table);
+        print_rows(marked);
+    }
+    return !changed && !marked;
+}
+
+/* ---- Uploads that are gone ------------------------------------------------*/
+
+/* The set of the last uploads whose people have one now. */
+static json_t *succeeded(const struct resubmissions *found)
+{
+    const char *name;
+    json_t *earlier, *all = json_object();
+    json_object_foreach(found->earlier, name, earlier)
+    {
+        json_object_update(all, earlier);
+    }
+    return all;
+}
+
+bool resubmissions_lose_nothing(const struct resubmissions *found,
+                                const char *table)
+{
+    const char *name;
+    json_t *upload, *uploads = json_object_get(found->last, "uploads");
+    json_t *present = succeeded(found);
+    char *rows = NULL;
+    json_object_foreach(uploads, name, upload)
+    {
+        if (!json_object_get(present, name) &&
+            json_object_get(upload, "sources_hash") &&
+            !member_flag(found->tables->withdrawn,
+                         member_text(upload, "tag"))) {
+            add_row(&rows, name, TAG_WITHDRAWN, upload);
+        }
+    }
+    json_decref(present);
+
+    if (rows) {
+        complain("the download lacks the uploads below, which were graded. Put "
+                 "their download back beside it; for another class, start a "
+                 "course without record/ and grades/. To take their scores "
+                 "away, write these rows into %s:",
+                 table);
+        print_rows(rows);
+    }
+    return !rows;
+}
+
+json_t *resubmissions_replaced(const struct resubmissions *found)
+{
+    const struct roster *roster = found->tables->roster;
+    json_t *contents = json_object(), *list = json_array();
+    for (size_t i = 0; i < roster->student_count; i++) {
+        json_object_set(contents, roster->students[i]->name,
+                        json_object_get(roster->students[i]->facts, "content"));
+    }
+    json_array_extend(list, json_object_get(found->last, "replaced"));
+
+    const char *name;
+    json_t *upload, *uploads = json_object_get(found->last, "uploads");
+    json_object_foreach(uploads, name, upload)
+    {
+        if (!member_is(contents, name, member_text(upload, "content"))) {
+            json_t *copy = json_copy(upload);
+            member_set_text(copy, "submission", name);
+            json_array_append_new(list, copy);
+        }
+    }
+
+    json_decref(contents);
+    return list;
+}

@@ -1,0 +1,91 @@
+/* announce.c - tells the staff which files of a term they must import.
+ * Layer: tester/grade/term. See announce.h. */
+#include "tester/grade/term/announce.h"
+
+#include "tester/grade/class/out_folder.h"
+#include "tester/grade/term/publish.h"
+#include "tester/util/files.h"
+#include "tester/util/hash.h"
+#include "tester/util/text.h"
+
+#define SCORES_FORMAT "raftlab-scores/1"
+
+json_t *announce_last(const struct term *term, const struct due *due)
+{
+    char *path = text_of("%s/" TERM_SCORES, term->record);
+    json_t *scores = due->recorded ? file_json(path) : NULL;
+    json_t *last =
+        json_object_get(json_object_get(scores, "deadlines"), due->name);
+    last = json_is_object(last) && member_is(scores, "format", SCORES_FORMAT)
+               ? json_incref(last)
+               : json_object();
+
+    json_decref(scores);
+    free(path);
+    return last;
+}
+
+/* Note the hash of a file, and name it unless the staff have it already. */
+static bool name_if_new(const char *folder, const char *name, const char *lead,
+                        const json_t *last, json_t *results)
+{
+    char *path = text_of("%s/%s", folder, name);
+    struct hash hash = hash_file_or_empty(path);
+    member_set_text(results, name, hash.text);
+
+    bool is_new = hash.text[0] != '\0' && !member_is(last, name, hash.text);
+    if (is_new) {
+        printf("%s %s\n", lead, path);
+    }
+    free(path);
+    return is_new;
+}
+
+static bool name_files(const struct term *term, const struct due *due,
+                       json_t *results)
+{
+    char *folder = publish_folder(term, due);
+    json_t *last = announce_last(term, due);
+    bool has_book = file_exists(folder, OUT_BOOK);
+
+    bool any = has_book ? name_if_new(folder, OUT_BOOK, "import", last, results)
+                        : name_if_new(folder, "grades.csv",
+                                      "enter the scores of", last, results);
+    any |= name_if_new(folder, "feedback.zip", "upload", last, results);
+
+    json_decref(last);
+    free(folder);
+    return any;
+}
+
+static bool keep_results(const struct term *term, bool names_files)
+{
+    json_t *deadlines = json_object();
+    bool any = false;
+    for (const struct due *due = term->dues; due < term->dues + term->count;
+         due++) {
+        json_t *results = term_take_over(term, due, STEP_RESULTS);
+        any |= results && names_files && name_files(term, due, results);
+        json_object_set_new(deadlines, due->name, results);
+    }
+    if (names_files && !any) {
+        puts("there is nothing new to import");
+    }
+
+    json_t *scores = json_pack("{s:s, s:o}", "format", SCORES_FORMAT,
+                               "deadlines", deadlines);
+    bool kept = fflush(stdout) == 0 && !ferror(stdout) &&
+                file_format(term->record, TERM_SCORES, text_write_json, scores);
+    json_decref(scores);
+    return kept;
+}
+
+bool announce(const struct term *term)
+{
+    return keep_results(term, true);
+}
+
+bool announce_silently(const struct term *term)
+{
+    return keep_results(term, false);
+}

@@ -1,0 +1,73 @@
+/* term.h - the deadlines of a course, and where the files of each lie.
+ * Layer: tester/grade/term. Not thread-safe; blocks on the disk. Functions that
+ * return false or NULL have printed why. docs/deadlines.md.
+ *
+ *     COURSE/uploads/NAME/   what the staff have downloaded; only read
+ *     COURSE/decisions.csv   what they have decided; only read
+ *     COURSE/record/NAME/    the uploads and results that the term keeps
+ *     COURSE/grades/NAME/    derived from the record and the decisions
+ *
+ * No file holds the path of another, so a course can be moved and copied. */
+#ifndef TESTER_GRADE_TERM_TERM_H
+#define TESTER_GRADE_TERM_TERM_H
+
+#include "tester/run/rubric/course.h"
+#include "tester/run/setup/options.h"
+
+#define TERM_RECORD   "record"
+#define TERM_GRADES   "grades"
+#define TERM_DEADLINE "deadline.json" /* in record/NAME */
+#define TERM_SOURCES  "sources"       /* likewise */
+#define TERM_SCORES   "scores.json"   /* in record: announce.h */
+
+/* Each lab, and each of its parts, can be a deadline. */
+struct due {
+    char *name;
+    const char *lab;
+    char *part;       /* the last that it grades; NULL: the whole lab */
+    char *uploads;    /* the path of its folder; NULL: it has none */
+    json_t *recorded; /* as it was last graded (class/deadline.h); or NULL */
+};
+
+struct term {
+    const struct options *options; /* of the command; borrowed */
+    struct course course;
+    char *record, *decisions; /* paths; an import makes both in the scratch */
+    /* A folder for one command. Its processes hand their results on there. */
+    const char *scratch;
+    struct due *dues; /* in the order of the labs, and of their parts */
+    size_t count;
+};
+
+/* The scratch folder is borrowed, and may be NULL. Close the term in any case.
+ */
+bool term_open(struct term *term, const struct options *options,
+               const char *scratch);
+void term_close(struct term *term);
+
+/* Has it uploads, now or in the record? */
+bool due_is_graded(const struct due *due);
+
+/* The deadline of this name, in any case of letters; NULL if there is none.
+ * Nothing is printed. */
+struct due *term_find(const struct term *term, const char *name);
+
+/* Ends a message about a name that term_find() does not know. The caller frees
+ * it. */
+char *term_names_advice(const struct term *term);
+
+/* The path of a deadline's folder in the record, for the caller to free. */
+char *term_record_of(const struct term *term, const struct due *due);
+
+/* The folder for what a deadline keeps anew, for the caller to free. It is that
+ * one, except in a preview. */
+char *term_store_of(const struct term *term, const struct due *due);
+
+/* Leave a result of one step for the later steps, or fetch it. The caller owns
+ * the result. NULL: there is none; nothing is printed. */
+bool term_hand_over(const struct term *term, const struct due *due,
+                    const char *step, const json_t *result);
+json_t *term_take_over(const struct term *term, const struct due *due,
+                       const char *step);
+
+#endif

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Plays seeded terms of four deadlines with real batches, and checks the laws of docs/deadlines.md.
+"""Plays seeded terms of four deadlines with "raftlab term", and checks the laws of docs/deadlines.md.
 
 Usage: term_model.py PROGRAM FIRST_SEED COUNT
 
@@ -11,6 +11,7 @@ import json
 import math
 import os
 import random
+import re
 import subprocess
 import sys
 import tempfile
@@ -35,7 +36,7 @@ class Upload:
     stage: int
     has_bug: bool
     time: int
-    extensions: dict = field(default_factory=dict)  # days by deadline, granted in this upload's batch
+    extensions: dict = field(default_factory=dict)  # days by deadline, granted at this upload's deadline
 
     def passes(self, test):
         return self.stage >= TESTS[test] and not (test == STRICT and self.has_bug)
@@ -60,17 +61,28 @@ def read_table(path):
         return {row["name"]: row for row in csv.DictReader(file)}
 
 
-def batch(out, *words):
-    """Returns each person's score in the grade book, and their free days."""
-    run = subprocess.run([PROGRAM, "batch", "--out", out, *words], capture_output=True, text=True, check=False)
-    assert run.returncode == 0, (words, run.stdout, run.stderr)
-    book = read_table(f"{out}/gradebook.csv")
-    return {name: (float(book[name]["Lab"]) if name in book else 0, int(row["late_days_left"] or 0))
-            for name, row in read_table(f"{out}/grades.csv").items()}
+def term(course, *words, status=0):
+    """Returns what the command has printed."""
+    run = subprocess.run([PROGRAM, "term", course, *words], capture_output=True, text=True, check=False)
+    assert run.returncode == status, (course, words, run.returncode, run.stdout, run.stderr)
+    return run.stdout + run.stderr
+
+
+def write_course(folder, labs, **members):
+    Path(folder).mkdir(exist_ok=True)
+    Path(folder, "course.json").write_text(json.dumps(
+        {"format": "raftlab-course/1", "secret": "the same seeds in every term", "labs": labs, **members}))
+
+
+def book_of(k):
+    """Each person's score in the grade book, and their free days."""
+    book = read_table(f"grades/{PARTS[k]}/gradebook.csv")
+    return {name: (float(book[name][f"Lab {PARTS[k]}"]) if name in book else 0, int(row["late_days_left"] or 0))
+            for name, row in read_table(f"grades/{PARTS[k]}/grades.csv").items()}
 
 
 def earned(name, k):
-    path = Path(f"{PARTS[k]}/reports/{name}/report.json")
+    path = Path(f"grades/{PARTS[k]}/reports/{name}/report.json")
     tests = json.loads(path.read_text())["tests"] if path.exists() else []
     return {test["name"]: test["points_earned"] for test in tests if test["verdict"] == "pass"}
 
@@ -119,6 +131,9 @@ class Term:
         for part, upload in enumerate(uploads):
             spent.append(0 if upload.stage == MISSING else min(days_late(upload, part), self.free - sum(spent)))
 
+        if k > 0 and uploads[k].stage == MISSING:
+            return self.model(name, k - 1)
+
         total = 0
         for test, part in TESTS.items():
             if uploads[k].passes(test):
@@ -133,21 +148,23 @@ class Term:
         Path("rubric.json").write_text(json.dumps({
             "seeds": 1, "feedback": "rule", "late_penalty": self.penalty, "late_days": self.free,
             "grace_minutes": self.grace, "parts": [*parts, {"name": "more", "needs": "2A", "tests": rows[4]}]}))
-        write_table("book.csv", ("name", "Lab"), *((name, "") for name in self.students))
+        write_course(".", {"raft": "rubric.json"})
 
     def write_deadline(self, k):
-        """Returns the words that grade it, without those that name earlier batches."""
-        uploads = {name: own[k] for name, own in self.students.items()}
-        present = {name: upload for name, upload in uploads.items() if upload.stage != MISSING}
-        os.makedirs(f"in{k}", exist_ok=True)
+        folder = Path("uploads", PARTS[k])
+        present = {name: own[k] for name, own in self.students.items() if own[k].stage != MISSING}
+        folder.mkdir(parents=True, exist_ok=True)
         for name, upload in present.items():
-            Path(f"in{k}/{name}.c").write_text(upload.source())
+            (folder / f"{name}.c").write_text(upload.source())
 
-        write_table(f"times{k}.csv", ("name", "submitted"), *((name, stamp(u.time)) for name, u in present.items()))
-        write_table(f"days{k}.csv", ("name", "part", "days"),
-                    *((name, PARTS[part], days) for name, u in uploads.items() for part, days in u.extensions.items()))
-        return [f"in{k}", *PARTS[:k + 1], f"--submitted=times{k}.csv", f"--extensions=days{k}.csv",
-                "--rubric=rubric.json", "--gradebook=book.csv", "--column=Lab"]
+        write_table(folder / "times.csv", ("name", "submitted"), *((name, stamp(u.time)) for name, u in present.items()))
+        write_table(folder / "book.csv", ("name", *(f"Lab {part}" for part in PARTS)), *((name,) for name in self.students))
+
+    def write_decisions(self):
+        """The rows of later deadlines have to wait."""
+        write_table("decisions.csv", ("name", "deadline", "part", "days"),
+                    *((name, PARTS[k], PARTS[part] * (part != k), days) for name, uploads in self.students.items()
+                      for k, upload in enumerate(uploads) for part, days in upload.extensions.items()))
 
     def check(self, law, holds, *facts):
         results.append(holds)
@@ -164,35 +181,33 @@ class Term:
         for name in ["better", "earlier", "extended"]:
             self.check(f"{name} is no worse", book[name][0] >= book["drawn"][0], PARTS[k], book)
         self.check("free days are kept", book["punctual"][1] == self.free, PARTS[k], book)
-        self.check("nothing is reserved", book["empty"] == book["absent"], PARTS[k], book)
+        self.check("an empty upload earns no more than none", book["empty"][0] <= book["absent"][0], PARTS[k], book)
+        self.check("nothing is reserved", book["empty"] == book["absent"] or self.students["absent"][k].stage == MISSING, PARTS[k], book)
 
     def play_deadline(self, k):
-        """The three ways of naming the earlier batches agree. The next batch follows any of them."""
-        words = self.write_deadline(k)
-        ways = [[f"--previous={PARTS[k - 1]}"],
-                [f"--submitted={part}={part}/grades.csv" for part in self.rng.sample(PARTS[:k], k)],
-                [f"--submitted={part}={PARTS[k - 1]}/grades.csv" for part in PARTS[:k]]] if k else [[]]
-        self.rng.shuffle(ways)
+        self.write_deadline(k)
+        term(".")
 
-        book, *others = (batch(PARTS[k], *words, *way) for way in ways)
-        for other in others:
-            self.check("the options agree", other == book, PARTS[k], book, other)
+        book = book_of(k)
         self.check_laws(k, book)
         return book
 
     def correct_first_deadline(self, before):
-        """The change reaches the last batch although those between are not regraded."""
+        """One command brings the change to all deadlines, and lists what it has changed."""
         for uploads in self.students.values():
             other = self.draw_upload(0)
             uploads[0].time, uploads[0].extensions = other.time, other.extensions
         self.write_deadline(0)
-        batch("2A")
+        self.write_decisions()
+        sections = term(".").split("\n\n")
 
-        book = batch("2D")
-        self.check("the model after a regrade", book == {name: self.model(name, 3) for name in book}, book)
-        remarks = json.loads(Path("2D/.batch.json").read_text())["finished"]["remarks"]
-        listed = {name for remark in remarks if remark["code"] == "changed" for name in remark["submissions"]}
-        self.check("changes are listed", listed == {n for n in book if book[n][0] != before[n][0]}, before, book, listed)
+        for k, old in enumerate(before):
+            book = book_of(k)
+            changed = {name for name in book if book[name][0] != old[name][0]}
+            listed = set(re.findall(r"^the score of (\w+) has changed", sections[k], re.MULTILINE))
+            self.check("the model after a regrade", book == {name: self.model(name, k) for name in book}, PARTS[k], book)
+            self.check("changes are listed", listed == changed, PARTS[k], old, book, listed)
+            self.check("their books are named", (f"import ./grades/{PARTS[k]}/" in sections[-1]) == bool(changed), sections[-1])
 
 
 def main():
@@ -200,10 +215,10 @@ def main():
     for seed in range(first, first + count):
         with tempfile.TemporaryDirectory() as folder:
             os.chdir(folder)
-            term = Term(seed)
-            term.write_course()
-            books = [term.play_deadline(k) for k in range(4)]
-            term.correct_first_deadline(books[-1])
+            drawn = Term(seed)
+            drawn.write_course()
+            drawn.write_decisions()
+            drawn.correct_first_deadline([drawn.play_deadline(k) for k in range(4)])
             os.chdir(ROOT)
     print(f"{results.count(True)} passed, {results.count(False)} failed")
 

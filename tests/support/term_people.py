@@ -1,10 +1,11 @@
 #!/usr/bin/python3
-"""Plays seeded terms of two labs with real batches, in which people come, go, team up and change their names.
+"""Plays seeded terms of two labs with "raftlab term", in which people come, go, team up and change their names.
 
 Usage: term_people.py PROGRAM FIRST_SEED COUNT
 
 Each term is played twice. First the staff know everything in advance, and everybody has one name of their own.
-Then there are namesakes and new names and numbers, and the staff learn of their decisions late and in any order.
+Then there are namesakes and new names and numbers, the staff learn of their decisions late and in any order,
+and they rename, copy and remove folders in between.
 term_model.py has the laws about one student.
 """
 import csv
@@ -13,14 +14,15 @@ import math
 import os
 import random
 import re
-import subprocess
+import shutil
 import sys
 import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from term_model import DAY, EMPTY, PROGRAM, ROOT, START, STRICT, Upload, stamp, write_table
+from term_model import DAY, EMPTY, ROOT, START, STRICT, Upload, stamp, write_course, write_table
+from term_model import term as run_term
 
 PARTS = ["2A", "2B", "2C", "3A", "3B"]
 LABS = [range(0, 3), range(3, 5)]
@@ -66,7 +68,8 @@ class Term:
         self.deadlines = [self.draw_deadline(k, [p for p in PEOPLE if k in stays[p]]) for k in range(len(PARTS))]
         for person in rng.sample(PEOPLE, 3):
             k = rng.choice(stays[person])
-            self.deadlines[k].corrections.append((person, rng.randint(lab_of(k).start, k), *rng.choice([("points", -2), ("score", 5)])))
+            part = rng.randint(lab_of(k).start, k) if self.deadlines[k].team_of(person)[1] else k
+            self.deadlines[k].corrections.append((person, part, *rng.choice([("points", -2), ("score", 5)])))
 
     def draw_deadline(self, k, people):
         """Person 0 is always punctual, and so is her team."""
@@ -126,6 +129,10 @@ class Term:
     def grade(self, person, k):
         earned, left = self.earned(person, k), self.prices(person, k, [person], k)[1]
         has_score, extra = self.deadlines[k].team_of(person)[1] is not None, 0
+        kept = self.grade(person, k - 1)[0] if not has_score and k > lab_of(k).start else None
+        if kept is not None:
+            return round(max(0, kept + sum(row[3] for row in self.deadlines[k].corrections if row[0] == person)), 2), left
+
         for n in range(lab_of(k).start, k + 1):
             for _, part, kind, number in (row for row in self.deadlines[n].corrections if row[0] == person):
                 extra += number
@@ -139,10 +146,12 @@ class Term:
 
 
 class Staff:
-    """Writes a term's files as one platform has them, and runs its batches."""
+    """Writes a term's files as one platform has them, and grades it."""
 
     def __init__(self, term, platform, is_confusing):
-        self.term, self.platform = term, platform
+        self.term, self.platform, self.course = term, platform, Path("staff")
+        self.unknown = set()  # the deadlines and kinds of news that have not reached the staff
+        self.reason = "decided"
         self.names = [[f"Person {chr(ord('A') + person)}" for person in PEOPLE] for _ in PARTS]
         self.numbers = [[100 + person for person in PEOPLE] for _ in PARTS]
         if is_confusing:
@@ -161,12 +170,16 @@ class Staff:
         return 100 + person if self.platform == "canvas" else f"p{person}@example.edu"
 
     def write_rubrics(self, points, due):
+        write_course(self.course, {"raft": "first.json", "kvraft": "second.json"}, carry_late_days=True)
         for lab, free, name in zip(LABS, self.term.free, ["first", "second"], strict=True):
             rows = {test: {"test": test, "points": points[test]} for test in TESTS}
             parts = [{"name": PARTS[k], "deadline": stamp(due[k]), "tests": [rows[t] for t in TESTS if TESTS[t][0] == k and t != STRICT]} for k in lab]
             parts += [{"name": "more", "needs": "2A", "tests": [rows[STRICT]]}] if 0 in lab else []
-            Path(f"{name}.json").write_text(json.dumps(
+            Path(self.course, f"{name}.json").write_text(json.dumps(
                 {"seeds": 1, "feedback": "rule", "late_penalty": self.term.penalty, "late_days": free, "parts": parts}))
+
+    def uploads(self, k):
+        return self.course / "uploads" / PARTS[k]
 
     def write_class(self, k):
         rows = []
@@ -179,55 +192,56 @@ class Staff:
                              "folders": (f"upload{number}", name, self.key(person), team, "")}[self.platform])
 
                 # Moodle gives each member a copy.
-                path = Path(f"in{k}", {"moodle": f"{name}_{number}_assignsubmission_file/raft.c",
+                path = Path(self.uploads(k), "submissions", {"moodle": f"{name}_{number}_assignsubmission_file/raft.c",
                                        "canvas": f"{name.replace(' ', '').lower()}_{number}_9{k}{number}_raft.c",
                                        "folders": f"upload{number}/raft.c"}[self.platform])
                 if upload and (person == members[0] or self.platform == "moodle"):
                     path.parent.mkdir(parents=True, exist_ok=True)
-                    path.write_text(upload.source() + "\nint nonempty;\n")
+                    path.write_text(upload.source() + f"\nint for_deadline_{k};\n")
 
         headings = {"moodle": ("Identifier", "Full name", "Email address", "Group"), "canvas": ("Student", "ID", "Section", "Group"),
                     "folders": ("submission", "name", "email", "team")}[self.platform]
-        write_table(f"book{k}.csv", (*headings, "Lab"), *rows)
+        write_table(self.uploads(k) / "book.csv", (*headings, f"Lab {PARTS[k]} (7)"), *self.maximum(k), *rows)
+        self.write_times(k)
 
-    def write_decisions(self, k, kind, is_known=True):
-        """Until the staff know better, everybody is two days late, and nobody has been granted anything."""
-        deadline, key = self.term.deadlines[k], "user id" if self.platform == "canvas" else "email"
-        if kind == "times":
-            rows = [(key, "submitted")] + [(self.key(members[0]), stamp(upload.time if is_known else self.term.due[k] + 2 * DAY))
-                                           for members, upload in deadline.teams if upload]
-        elif kind == "days":
-            rows = [(key, "part", "days")] + [(self.key(who), PARTS[part], days) for who, part, days in deadline.extensions if is_known]
-        else:
-            rows = [(key, "part", "points", "score", "reason")] + [
-                (self.key(who), PARTS[part], *((number, "") if what == "points" else ("", number)), "decided")
-                for who, part, what, number in deadline.corrections if is_known]
-        write_table(f"{kind}{k}.csv", *rows)
+    def maximum(self, k):
+        """Canvas has a row for it."""
+        points = sum(self.term.points[test] for test, (part, _) in TESTS.items() if lab_of(k).start <= part <= k)
+        return [("Points Possible", "", "", "", points)] if self.platform == "canvas" else []
 
-    def batch(self, *words):
-        run = subprocess.run([PROGRAM, "batch", *words], capture_output=True, text=True, check=False)
-        assert run.returncode == 0, (words, run.stdout, run.stderr)
-        return run.stdout
+    def heading(self):
+        return "user id" if self.platform == "canvas" else "email"
 
-    def grade(self, k):
-        self.write_class(k)
-        self.batch(f"in{k}", *PARTS[lab_of(k).start:k + 1], f"--rubric={'first' if k in LABS[0] else 'second'}.json",
-                   f"--gradebook=book{k}.csv", "--column=Lab", f"--submitted=times{k}.csv", f"--extensions=days{k}.csv",
-                   f"--corrections=fixes{k}.csv", f"--out={PARTS[k]}", *([f"--previous={PARTS[k - 1]}"] if k else []))
+    def write_times(self, k):
+        """Until the staff know better, everybody is two days late."""
+        write_table(self.uploads(k) / "times.csv", (self.heading(), "submitted"),
+                    *((self.key(members[0]), stamp(self.term.due[k] + 2 * DAY if (k, "times") in self.unknown else upload.time))
+                      for members, upload in self.term.deadlines[k].teams if upload))
 
-    def regrade(self, k, *words):
-        return self.batch(f"--again={PARTS[k]}", f"--corrections=fixes{k}.csv", *words)
+    def write_decisions(self):
+        rows = []
+        for k, deadline in enumerate(self.term.deadlines):
+            rows += [(self.key(who), PARTS[k], PARTS[part] * (part != k), days)
+                     for who, part, days in deadline.extensions if (k, "days") not in self.unknown]
+            rows += [(self.key(who), PARTS[k], PARTS[part] * (part != k), "", *((number, "") if what == "points" else ("", number)), self.reason)
+                     for who, part, what, number in deadline.corrections if (k, "fixes") not in self.unknown]
+
+        self.term.rng.shuffle(rows)
+        write_table(self.course / "decisions.csv", (self.heading(), "deadline", "part", "days", "points", "score", "reason"), *rows)
 
     def book(self, k):
         """Each person's score in the grade book, and their free days."""
-        people = [person for members, _ in self.term.deadlines[k].teams for person in members]
+        folder = self.course / "grades" / PARTS[k]
         days = {number.removeprefix("upload"): int(row["late_days_left"] or 0)
-                for row in read_rows(f"{PARTS[k]}/grades.csv") for number in row["id"].split("; ")}
+                for row in read_rows(folder / "grades.csv") for number in row["id"].split("; ")}
         heading = {"moodle": "Identifier", "canvas": "ID", "folders": "email"}[self.platform]
-        scores = {row[heading]: float(row["Lab"]) for row in read_rows(f"{PARTS[k]}/gradebook.csv")}
-        keys = [row[heading] for row in read_rows(f"book{k}.csv")]
-        return {person: (scores.get(key), days[str(self.numbers[k][person])])
-                for person, key in zip(people, keys, strict=True)}
+        scores = {row[heading]: float(row[f"Lab {PARTS[k]} (7)"]) for row in read_rows(folder / "gradebook.csv")}
+
+        def score(person):
+            return scores.get(f"Participant {self.numbers[k][person]}" if self.platform == "moodle" else str(self.key(person)))
+
+        return {person: (score(person), days[str(self.numbers[k][person])])
+                for members, _ in self.term.deadlines[k].teams for person in members}
 
     def books(self):
         return [self.book(k) for k in range(len(PARTS))]
@@ -244,38 +258,109 @@ def check(law, holds, *facts):
 
 def play_in_order(staff):
     staff.write_rubrics(staff.term.points, staff.term.due)
-    for decision in DECISIONS:
-        staff.write_decisions(*decision)
+    staff.write_decisions()
     for k in range(len(PARTS)):
-        staff.grade(k)
+        staff.write_class(k)
+    run_term(staff.course)
     return staff.books()
 
 
-def play_in_disorder(staff):
-    """Each piece of news leads to a regrade of its own batch, if that exists. Some reach the later ones at once."""
-    term, rng = staff.term, staff.term.rng
-    staff.write_rubrics({**term.points, STRICT: 1}, [term.due[0] - DAY, *term.due[1:]])
-    late = rng.sample(DECISIONS, 6)
-    for decision in DECISIONS:
-        staff.write_decisions(*decision, is_known=decision not in late)
+# ---- What happens to folders. Each takes the staff, and a deadline that has been graded. ----
 
-    graded, news = 0, [*late, (0, "rubric")]
-    rng.shuffle(news)
-    while news or graded < len(PARTS):
-        if graded < len(PARTS) and (not news or rng.random() < .65):
-            staff.grade(graded)
+def rename_course(staff, _):
+    staff.course = staff.course.rename(f"{staff.course}-moved")
+
+
+def copy_course(staff, _):
+    """The original goes its own way, and is gone in the end."""
+    original, staff.course = staff.course, shutil.copytree(staff.course, Path(f"{staff.course}-copy"))
+    write_table(original / "decisions.csv", (staff.heading(), "deadline", "part", "days"), (staff.key(1), "2A", "all", 30))
+    run_term(original)
+    shutil.rmtree(original)
+
+
+def remove_grades(staff, k):
+    shutil.rmtree(staff.course / "grades" / staff.term.rng.choice(["", PARTS[k], f"{PARTS[k]}/reports"]), ignore_errors=True)
+
+
+def rename_grades(staff, k):
+    folder = staff.course / "grades" / PARTS[k]
+    if folder.exists():
+        folder.rename(tempfile.mkdtemp(dir=folder.parent))
+
+
+def remove_uploads(staff, k):
+    shutil.rmtree(staff.uploads(k), ignore_errors=True)
+
+
+def rename_for_a_while(staff, k):
+    """The command refuses a folder that has lost its name."""
+    folder = staff.course / staff.term.rng.choice(["uploads", "record"]) / PARTS[k]
+    if folder.exists():
+        aside = folder.rename(f"{folder}-spring")
+        check("a renamed folder is named", str(aside) in run_term(staff.course, status=2))
+        aside.rename(folder)
+
+
+def replace_download_for_a_while(staff, k):
+    """Other code arrives under the times of the old."""
+    remove_uploads(staff, k)
+    staff.write_class(k)
+    for source in staff.uploads(k).rglob("*.c"):
+        source.write_text(source.read_text() + "int newer;\n")
+    check("new code needs a time", "other code than was graded" in run_term(staff.course, status=2))
+    staff.write_class(k)
+
+
+def reword_decisions(staff, _):
+    staff.reason += ", and reworded"
+    staff.write_decisions()
+
+
+ACCIDENTS = [rename_course, copy_course, remove_grades, rename_grades, remove_uploads, rename_for_a_while,
+             replace_download_for_a_while, reword_decisions]
+
+
+def play_in_disorder(staff):
+    """After a piece of news or an accident, the staff may or may not run the command."""
+    term, rng = staff.term, staff.term.rng
+    staff.unknown = set(late := rng.sample(DECISIONS, 6))
+    staff.write_rubrics({**term.points, STRICT: 1}, [term.due[0] - DAY, *term.due[1:]])
+    staff.write_decisions()
+
+    graded, events = 0, [*late, (0, "rubric"), *((0, accident) for accident in ACCIDENTS)]
+    rng.shuffle(events)
+    while events or graded < len(PARTS):
+        if graded < len(PARTS) and (graded == 0 or not events or rng.random() < .4):
+            staff.write_class(graded)
+            run_term(staff.course)
             graded += 1
             continue
 
-        k, kind = news.pop()
-        if kind == "rubric":
+        k, event = events.pop()
+        staff.unknown.discard((k, event))
+        if event in ACCIDENTS:
+            event(staff, rng.randrange(graded))
+        elif event == "rubric":
             staff.write_rubrics(term.points, term.due)
-        else:
-            staff.write_decisions(k, kind)
-        if k < graded:
-            staff.regrade(k, *rng.choice([[], [], ["--later"]]))
+        elif event != "times":
+            staff.write_decisions()
+        elif k < graded:
+            staff.write_class(k)
 
-    staff.regrade(0, "--later")
+        # The record knows of new times only once the command has read them.
+        if event == "times" or rng.random() < .5:
+            run_term(staff.course)
+
+    run_term(staff.course)
+    return staff.books()
+
+
+def start_afresh(staff):
+    """Only the course, the decisions and the record come along, without what the record has derived."""
+    derived = shutil.ignore_patterns("uploads", "grades", "scores.json", "reports", "earlier", "removed", "programs", "rubrics")
+    staff.course = shutil.copytree(staff.course, Path("afresh"), ignore=derived)
+    run_term(staff.course)
     return staff.books()
 
 
@@ -284,22 +369,22 @@ def check_laws(term, books, label):
         check(f"{label}: the model", book == term.book(k), PARTS[k], book, term.book(k))
         check(f"{label}: free days are kept", book[0][1] == term.days_at_start([0], k) >= term.free[0], PARTS[k], book)
 
-        # The batches agree with the model, so its points for single tests are theirs.
+        # The scores agree with the model, so its points for single tests are theirs.
         for person in book if k not in (lab.start for lab in LABS) else []:
             old, new = term.earned(person, k - 1), term.earned(person, k)
             check(f"{label}: points are kept", all(new[test] >= old[test] for test in old if test in new), PARTS[k], person, old, new)
 
 
 def check_extension(staff, before, label):
-    """It lowers no score, and the preview lists the changes that the regrade then makes."""
+    """It lowers no score, and the preview lists the changes that the command then makes."""
     deadline = staff.term.deadlines[0]
     person = max(members[0] for members, upload in deadline.teams if upload and upload.time == max(u.time for _, u in deadline.teams if u))
     deadline.extensions = [row for row in deadline.extensions if row[:2] != (person, 0)] + [(person, 0, 6)]
-    staff.write_decisions(0, "days")
+    staff.write_decisions()
 
-    preview = re.findall(r"of (.*) would change (from \S+ to [\w.]+)", staff.regrade(0, "--later", "--check"))
+    preview = re.findall(r"of (.*) would change (from \S+ to [\w.]+)", run_term(staff.course, "--check"))
     check(f"{label}: a preview changes nothing", staff.books() == before)
-    changes = re.findall(r"of (.*) has changed (from \S+ to [\w.]+)", staff.regrade(0, "--later"))
+    changes = re.findall(r"of (.*) has changed (from \S+ to [\w.]+)", run_term(staff.course))
     after = staff.books()
     check(f"{label}: the preview is right", preview == changes, preview, changes)
     check(f"{label}: the model after an extension", after == [staff.term.book(k) for k in range(len(PARTS))], after)
@@ -319,8 +404,10 @@ def main():
             os.chdir(confusing)
             staff = Staff(term, platform, is_confusing=True)
             others = play_in_disorder(staff)
-            check(f"{label}: names, numbers and the order of the news change nothing", others == books, books, others)
+            check(f"{label}: names, numbers, accidents and the order of the news change nothing", others == books, books, others)
             check_extension(staff, others, label)
+            last = staff.books()
+            check(f"{label}: any history gives the scores of a fresh start", start_afresh(staff) == last, last)
             os.chdir(ROOT)
     print(f"{results.count(True)} passed, {results.count(False)} failed")
 

@@ -34,7 +34,10 @@ if [ "$(id -u)" = 0 ]; then
     chmod 755 "$scratch" && chown 65534 .
 fi
 umask 022
-raftlab() { "${user[@]}" "$scratch/system/usr/bin/raftlab" "$@"; }
+raftlab() {
+    [[ ${#user[@]} == 0 || ! -d staff ]] || chown -R 65534 staff # this script writes the instructor's files
+    "${user[@]}" "$scratch/system/usr/bin/raftlab" "$@"
+}
 lab=raftlab
 
 # ---- The course ----
@@ -65,35 +68,32 @@ fact 'the handout has no hidden scenario, secret, deadline or other test' $?
 expect 0 '^total +40 of +40 ' "${user[@]}" make -s -C handout/raft grade
 expect 0 '^Hand in raft/handin/raft.zip' "${user[@]}" make -s -C handout/raft handin
 
-printf '%s\n' 'name,part,days,until,late days' 'Nia Nutmeg,2B,3,,' 'otto oak,2b,,2027-02-18 12:00,' \
-    'Sam Spruce,,,,0' 'Pia Pine,2B,,,' >extensions.csv
-printf '%s\n' name,points,score,reason 'Ada Ash,-2,,copied a helper' \
-    'Zeke Zelkova,,25,"graded a/raft.c, as Zeke asked"' >corrections.csv
 "$course" canvas . && "$course" moodle . || exit 2
-terms=(--course staff --zone America/New_York)
+settle() { jq "$1" staff/course.json >edited && cat edited >staff/course.json; }
+settle '.zone = "America/New_York"'
 
 # ---- The first deadline ----
 
-first=(batch canvas.zip 2A "${terms[@]}" --gradebook canvas.csv --submitted late.csv)
-shows 2 "with --column: 'Quiz \(7\)', 'Lab 2A \(8\)'$" "${first[@]}" --out 2A
-first+=(--column 'Lab 2A')
-shows 2 'late.csv:2: .* is not UTF-8' "${first[@]}" --out 2A
-first+=(--encoding windows-1252)
-shows 2 'late.csv:5: .* add --dates dmy or' "${first[@]}" --out 2A
-first+=(--dates dmy)
-shows 2 ': --out . holds corrections.csv, which no batch has written' "${first[@]}" --out .
-shows 2 '^36 graded, 0 kept from before, 1 not graded' "${first[@]}" --out 2A
-has '^canvas.zip is a download from Canvas, with 37 submissions'
+mkdir staff/uploads/2A && cp canvas.zip canvas.csv staff/uploads/2A && cp late.csv staff/uploads/2A/times.csv
+shows 2 'canvas.csv would not be read; save it as book.csv' term staff
+mv staff/uploads/2A/{canvas,book}.csv
+shows 2 'times.csv:2: .* is not UTF-8' term staff
+settle '.encoding = "windows-1252"'
+shows 2 'times.csv:5: .* "dates": "dmy" or' term staff
+settle '.dates = "dmy"'
+shows 2 '^36 graded, 0 kept from before, 1 not graded' term staff
+has '^import staff/grades/2A/gradebook.csv$'
+has '/canvas.zip is a download from Canvas, with 37 submissions'
 has '^for the staff: xyliaxia_124 has no score: it has no .c file'
 has '^handed in nothing: Rowan, Ray; Teak, Tia$'
 has '^for the staff: hazelhal_108 does not compile: raft.c:[0-9:]+ error'
 has 'they are left out: (Koa, Kim|Teak, Tia) \(EX\); (Koa, Kim|Teak, Tia) \(EX\)$'
 has 'scaled from 10 to 100 points'
 has '\([0-9]+ (s|min) left\)'
-holds 'an excuse needs no upload' grep -q 'Teak, Tia.*excused in the grade book' 2A/grades.csv
-holds 'the scores for 2A' "$course" check_book canvas.csv 2A/gradebook.csv 'Lab 2A (8)' 3 10
-expect 0 '^left out: design.pdf' "$course" show 2A/feedback.zip 'nutmegnia_114_9*_feedback.txt'
-expect 0 '^Raft: 10 of 10' "$course" show 2A/feedback.zip 'cedarcy_103_9*_feedback.zip' feedback.txt
+holds 'an excuse needs no upload' grep -q 'Teak, Tia.*excused in the grade book' staff/grades/2A/grades.csv
+holds 'the scores for 2A' "$course" check_book canvas.csv staff/grades/2A/gradebook.csv 'Lab 2A (8)' 3 10
+expect 0 '^left out: design.pdf' "$course" show staff/grades/2A/feedback.zip 'nutmegnia_114_9*_feedback.txt'
+expect 0 '^Raft: 10 of 10' "$course" show staff/grades/2A/feedback.zip 'cedarcy_103_9*_feedback.zip' feedback.txt
 
 thorough || facts_exit
 
@@ -110,74 +110,69 @@ has '^seal: valid'
 
 # ---- The second deadline ----
 
-records=(--gradebook moodle.csv --submitted moodle.csv --submitted "2A=2A/grades.csv" --seed 2
-    --extensions extensions.csv)
-second=(batch moodle.zip 2A 2B "${terms[@]}" "${records[@]}" --out 2B)
-shows 2 '^35 graded, 0 kept from before, 2 not graded' "${second[@]}"
+mkdir staff/uploads/2B && cp moodle.zip staff/uploads/2B && cp moodle.csv staff/uploads/2B/book.csv
+decide() { printf '%s\n' 'name,deadline,days,until,late days,points,score,part,reason' "${extensions[@]}" "$@" >staff/decisions.csv; }
+extensions=('Nia Nutmeg,2B,3' 'otto oak,2b,,2027-02-18 12:00' 'Sam Spruce,2B,,,0')
+decide 'Pia Pine,2B'
+shows 2 'decisions.csv:5: this row decides nothing' term staff
+decide
+shows 2 '^35 graded, 0 kept from before, 2 not graded' term staff
 has "^for the staff: Zeke Zelkova_105 has no score: 'handin.zip/a/raft.c' and"
-has "extensions.csv:5: the row for 'Pia Pine' is empty"
+has_no '^import staff/grades/2A'
 has '^for the staff: Ian Ironwood_96 now passes tests that no earlier upload passed \(1\)'
-holds 'one student has no time for 2A' grep -E '^<tr data-code=doubtful-time><td><a href="reports/Ray%20Rowan[^<]*</a><td>' 2B/index.html
-holds 'the scores for 2B' "$course" check_book moodle.csv 2B/gradebook.csv Grade 4 1
+holds 'one student has no time for 2A' grep -E '^<tr data-code=doubtful-time><td><a href="reports/Ray%20Rowan[^<]*</a><td>' staff/grades/2B/index.html
+holds 'the scores for 2B' "$course" check_book moodle.csv staff/grades/2B/gradebook.csv Grade 4 1
 holds 'the second deadline has seeds of its own' is_true_of_list 'map([.tests[0].runs[].seed]) | .[0] - .[1] == .[0] and all(length > 0)' \
-    2A/reports/birchbo_*/report.json '2B/reports/Bo Birch_129/report.json'
-json_has '2B/reports/Bo Birch_129/report.json' '.tests[3] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
-! grep -rlE 'behind\.json|short log loses' 2B/reports/*/student >"$out"
+    staff/grades/2A/reports/birchbo_*/report.json 'staff/grades/2B/reports/Bo Birch_129/report.json'
+json_has 'staff/grades/2B/reports/Bo Birch_129/report.json' '.tests[3] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
+! grep -rlE 'behind\.json|short log loses' staff/grades/2B/reports/*/student >"$out"
 fact 'the hidden scenario has run, and no student is shown it' $?
 expect 0 '3 days after the deadline, 2027-02-15T23:59:00-05:00, of which 1 is free: 20 % off' \
-    "$course" show 2B/feedback.zip 'Pia Pine_115_assignsubmission_file_/feedback.txt'
+    "$course" show staff/grades/2B/feedback.zip 'Pia Pine_115_assignsubmission_file_/feedback.txt'
 has '^free late days: 1 used, 0 left'
 expect 0 'replay: make replay TEST=TestBasicAgree2B SEED=[0-9]{9,}$' \
-    cat '2B/reports/Fay Fir_125/student/feedback.txt'
+    cat 'staff/grades/2B/reports/Fay Fir_125/student/feedback.txt'
 has '^ +picture: case-TestBasicAgree2B.html$'
-expect 0 'replay: make replay' "$course" show 2B/feedback.zip 'Fay Fir_125_*/feedback.txt'
-"$course" show 2B/feedback.zip 'Fay Fir_125_*/report.json' >>"$out"
-! grep 'case-' "$out" '2B/reports/Fay Fir_125/results.json'
+expect 0 'replay: make replay' "$course" show staff/grades/2B/feedback.zip 'Fay Fir_125_*/feedback.txt'
+"$course" show staff/grades/2B/feedback.zip 'Fay Fir_125_*/report.json' >>"$out"
+! grep 'case-' "$out" 'staff/grades/2B/reports/Fay Fir_125/results.json'
 fact 'feedback names no file that is not sent with it' $?
-printf '%s\n' name,id,score,reason 'Ada Ash,204,4,a namesake handed in by mail' >namesake.csv
-shows 2 "namesake.csv:2: 'Ada Ash' has the id '204' here, but Ada Ash_130 has" "${second[@]}" --corrections namesake.csv
+printf '%s\n' name,id,deadline,score,reason 'Ada Ash,204,2B,4,a namesake handed in by mail' >staff/decisions.csv
+shows 2 "decisions.csv:2: 'Ada Ash' has the id '204' here, but Ada Ash_130 has" term staff
 
 # ---- The regrade. Without a compiler, nothing can run again. ----
 
 sed -i 's/"points": 20/"points": 30/' staff/course.json
+decide 'Ada Ash,2B,,,,-2,,,copied a helper' 'Zeke Zelkova,2B,,,,,25,total,"graded a/raft.c, as Zeke asked"'
 export CC=none
-shows 2 '^the score of Bo Birch_129 has changed from 30 to 40' "${second[@]}" --corrections corrections.csv
+shows 2 '^the score of Bo Birch_129 has changed from 30 to 40' term staff
 has '^1 graded, 35 kept from before, 1 not graded'
 ! grep -E '^the score of (Fay Fir|Ida Ivy)' "$out"
 fact 'scores that stay the same are not listed' $?
-holds 'the scores after the regrade' "$course" check_book moodle.csv 2B/gradebook.csv Grade 5 0.75
-holds 'pictures survive it' test -s '2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.html'
-shows 0 '^seal: valid' appeal '2B/reports/Bo Birch_129/report.json' --course staff
+holds 'the scores after the regrade' "$course" check_book moodle.csv staff/grades/2B/gradebook.csv Grade 5 0.75
+holds 'pictures survive it' test -s 'staff/grades/2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.html'
+shows 0 '^seal: valid' appeal 'staff/grades/2B/reports/Bo Birch_129/report.json' --seal staff/seal.key
 holds 'the runs are unchanged' is_true_of_list 'map([.tests[].runs]) | .[0] == .[1] and .[0][2][0].verdict == "pass"' \
-    '2B/reports/Bo Birch_129/report.json' '2B/earlier/Bo Birch_129/1/report.json'
-holds 'the published report is kept' is_true '.score == 30' '2B/earlier/Bo Birch_129/1/report.json'
+    'staff/grades/2B/reports/Bo Birch_129/report.json' 'staff/record/2B/earlier/Bo Birch_129/1/report.json'
+holds 'the published report is kept' is_true '.score == 30' 'staff/record/2B/earlier/Bo Birch_129/1/report.json'
 sed -i 's/"grace_minutes": 15/"grace_minutes": 16/' staff/course.json
-shows 2 '^the score of Lou Larch_119 has changed from 37 to 40' "${second[@]}"
-cp 2B/grades.csv "$out"
+shows 2 '^the score of Lou Larch_119 has changed from 37 to 40' term staff
+cp staff/grades/2B/grades.csv "$out"
 has '^Ada Ash_130,graded,38,40,10,30,0,0,0,corrected: copied a helper,Ada Ash,130,2027-02-16T03:59:00Z,1'
 has '^Zeke Zelkova_105,refused,25,'
 has "^'=Wes"
-shows 2 '^0 graded, 36 kept' "${second[@]}"
-# A slip in the command changes nothing silently. These go to a copy of the folder.
-cp -a 2B slip
-shows 2 'slip was graded with --course staff; add that option' batch moodle.zip 2A 2B --rubric built-in --out slip
-printf '%s\n' name,points,reason 'Bo Birch,1,a bonus' >bonus.csv
-shows 2 'the last batch in slip had --extensions extensions.csv, and this one does not' \
-    batch moodle.zip 2A 2B "${terms[@]}" "${records[@]:0:${#records[@]}-2}" --corrections bonus.csv --out slip
-holds 'both files of corrections apply' grep -qzE 'corrected: copied a helper.*corrected: a bonus' slip/grades.csv
+shows 2 '^0 graded, 36 kept' term staff
 unset CC
 
 # ---- Appeals ----
 
-appeal=(2A 2B --impl moodle.zip "${terms[@]}" "${records[@]}")
-"$course" show 2B/feedback.zip 'Otto Oak_*/report.json' >otto.json
-shows 0 '^confirmed' appeal otto.json "${appeal[@]}"
+"$course" show staff/grades/2B/feedback.zip 'Otto Oak_*/report.json' >otto.json
+shows 0 '^confirmed' appeal otto.json --course staff
 has '^score: 37 there, 37 here'
-shows 1 '^score: 37 there, 28 here' appeal otto.json "${appeal[@]:0:${#appeal[@]}-2}"
-ada='2B/reports/Ada Ash_130/student/report.json'
-shows 2 'give your own records: --corrections' appeal "$ada" "${appeal[@]}"
-shows 0 '^confirmed' appeal "$ada" "${appeal[@]}" --corrections 2B/corrections.csv
-shows 0 'event for event' appeal '2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.tar' "${appeal[@]}"
+shows 0 '^confirmed' appeal 'staff/grades/2B/reports/Ada Ash_130/student/report.json' --course staff
+shows 0 '^confirmed' appeal 'staff/record/2B/earlier/Bo Birch_129/1/student/report.json' --course staff
+has '^score: 30 there, 30 here'
+shows 0 'event for event' appeal 'staff/grades/2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.tar' --course staff
 
 # ---- The class page ----
 
@@ -190,14 +185,14 @@ class_page() {
     holds 'symptoms are ranked by students' diff ranking <(printf '%s\n' '2 E302' '1 E301')
 }
 
-cp 2B/index.html "$out"
+cp staff/grades/2B/index.html "$out"
 class_page
 if needs chromium; then
-    "$root/tools/browser.sh" --dump-dom "file://$PWD/2B/index.html" >"$out" 2>/dev/null
+    "$root/tools/browser.sh" --dump-dom "file://$PWD/staff/grades/2B/index.html" >"$out" 2>/dev/null
     class_page
 fi
 
-cp 2B/lecture.html "$out"
+cp staff/grades/2B/lecture.html "$out"
 has '<b>2 submissions:</b> A test reported &ldquo;agreement'
 has '<td>TestBasicAgree2B<'
 ! grep -F -e reports/ -f <(sed -nE 's/^[^#|][^|]* ([^ |]{4,}) +\|.*/\1/p' "$root/tests/data/term.txt") "$out"
@@ -205,16 +200,16 @@ fact 'the page for the lecture names nobody' $?
 
 # ---- The next lab, with the free days that are left ----
 
-download=ds-lab3_submissions_2027_03_20_T_09_00_00
-"$course" classroom50 $download || exit 2
-third=(batch "$download" 2C "${terms[@]}" --class teams.csv
-    --submitted "$download/scores.csv" --extensions 2B/grades.csv)
-shows 2 'extensions 2B/grades.csv: this batch would replace that file' "${third[@]}" --out 2B
-shows 0 'is a download from Classroom 50, with 5 submissions' "${third[@]}" --out 2C
-holds 'the scores for the next lab' "$course" check_next 2C/grades.csv
+echo '{"seeds": 1, "late_penalty": 0.1, "late_days": 1, "deadline": "2027-03-12 23:59",
+       "parts": [{"name": "next", "tests": [{"test": "TestPersist12C", "points": 10}]}]}' >staff/next.json
+settle '.labs.kvraft = "next.json" | .carry_late_days = true'
+mkdir staff/uploads/kvraft
+"$course" classroom50 staff/uploads/kvraft/ds-lab3_submissions_2027_03_20_T_09_00_00 && mv teams.csv staff/uploads/kvraft || exit 2
+shows 2 'is a download from Classroom 50, with 5 submissions' term staff
+holds 'the scores for the next lab' "$course" check_next staff/grades/kvraft/grades.csv
 
 # ---- Checking a download without grading it ----
 
-shows 2 '^33 ready, 3 with errors in their code, 1 for the staff' "${first[@]}" --check
+shows 2 '^33 ready, 3 with errors in their code, 1 for the staff' batch canvas.zip 2A --course staff --lab raft --check
 has '^does not compile +hazelhal_108: raft.c:[0-9:]+ error'
 facts_end

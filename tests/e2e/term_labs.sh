@@ -5,7 +5,7 @@
 # needs: kit
 #
 # The same term for Raft and for a course's own lab: handout, hand-in, autograder, batch,
-# regrade and appeal. A protection for one of them belongs here, so that the other has it.
+# regrade, term and appeal. A protection for one of them belongs here, so that the other has it.
 # term.sh adds deadlines and the platforms' files, which do not depend on the lab.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -85,8 +85,17 @@ term() {
     shows 0 '^confirmed' appeal "$name/grades/reports/unsafe/report.json" --impl "unsafe/$name" "${course[@]}"
     has '^seal: valid'
     shows 0 '^confirmed' appeal "$name/grades/reports/right/report.json" --batch "$name/grades"
+
+    cp -R "$name/class" "staff/uploads/$name"
+    shows 0 ' 20 of 20 +graded +right' term staff
+    shows 0 '^confirmed' appeal "staff/grades/$name/reports/unsafe/student/report.json" --course staff
 }
 
 term raft abd raft.json TestInitialElection2A TestManyElections2A
 term abd raft labs/abd/rubric.json TestAbdBasic TestAbdInversion
+
+# The program of a course's own lab is the same wherever the course lies.
+mv staff moved && echo 'right,abd,,,-1,,,style' >>moved/decisions.csv
+shows 0 '^the score of right has changed from 20 to 19' term moved
+has_no 'another program|^[1-9] graded'
 facts_end

@@ -1,305 +1,520 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/grade/class/term* tester/grade/class/people.* tester/grade/class/ids.*
-# covers: tester/grade/class/earlier_uploads.* tester/grade/class/inherit.* tester/grade/class/deadline.*
-# covers: tester/grade/class/import.* tester/grade/class/followers.* tester/grade/class/offsets.*
-# covers: tester/cli/batch_later.* tests/support/term_people.py tests/e2e/failing_batch.c
-# thorough-needs: stored-samples deps-clang
+# covers: tester/grade/term tester/cli/cmd_term.c tester/grade/class tester/grade/standing.*
+# covers: tests/support/term_people.py tests/e2e/failing_batch.c
 #
-# A term is one record of people and decisions (docs/deadlines.md). The classes come as from Moodle,
-# which numbers its participants anew in each assignment.
+# A term is one record of people and uploads, and one table of decisions (docs/deadlines.md). Most
+# classes come as from Moodle, which numbers its participants anew in each assignment.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 root=$PWD
 tests/stages/cut.sh raft 2C >"$scratch/raft.c"
+helpers=(part rubric settle sheet upload put decide scores has_scores grades remarks
+    from_blackboard from_gradescope canvas confirm first_seed listing)
 
 part() { echo "{\"name\": \"$1\", \"deadline\": \"2027-$2T23:59:00-05:00\", \"tests\": [{\"test\": \"$3\", \"points\": $4}]}"; }
 rubric() { jq -s '{seeds: 1, feedback: "rule", late_penalty: 0.1, late_days: 3, parts: .}'; }
 
-# term <name>: begins one in a new folder.
-term() {
-    mkdir "$scratch/$1" && cd "$scratch/$1" || exit 2
-    { part 2A 02-01 TestInitialElection2A 30 && part 2B 02-15 TestBasicAgree2B 30 && part 2C 02-22 TestPersist12C 40; } | rubric >raft.json
-    part later 03-01 TestReElection2A 100 | rubric >later.json
+# The second lab, too, has a test of Raft, so that one source serves all deadlines.
+before_each_case() {
+    cd "$case_folder" && "$lab" new --course staff >/dev/null || return
+    { part 2A 02-01 TestInitialElection2A 30 && part 2B 02-15 TestBasicAgree2B 30 && part 2C 02-22 TestPersist12C 40; } | rubric >staff/raft.json
+    part later 03-01 TestReElection2A 100 | rubric >staff/later.json
+    settle '.zone = "America/New_York" | .labs = {raft: "raft.json", kvraft: "later.json"}'
 }
 
-# sheet <name> [one more heading]: begins a worksheet and a download.
+# settle <jq filter> [file in staff]: edits the course.
+settle() { jq "$1" "staff/${2:-course.json}" >edited && mv edited "staff/${2:-course.json}"; }
+
+# put <file in uploads> <rows...>
+put() { mkdir -p "staff/uploads/${1%/*}" && printf '%s\n' "${@:2}" >"staff/uploads/$1"; }
+
+decide() { printf '%s\n' name,deadline,days,points,score,accept,reason,part "$@" >staff/decisions.csv; }
+
+# sheet <deadline> [one more heading]: begins a worksheet and a download.
 sheet() {
     name=$1
-    echo "Identifier,Full name,Email address,Status,Grade,Last modified (submission),${2:-Group}" >"$1.csv"
+    rm -rf "staff/uploads/$1"
+    put "$1/book.csv" "Identifier,Full name,Email address,Status,Grade,Last modified (submission),${2:-Group}"
 }
 
-# upload <participant> <name> <mailbox> <day in 2027> [the last cell]
+# upload <participant> <name> <mailbox> <day in 2027> [the last cell]: sets $file.
 upload() {
-    echo "Participant $1,$2,${3:+$3@example.edu},Submitted for grading,,2027-$4 20:00,${5:-}" >>"$name.csv"
-    file="$name.d/$2_$1_assignsubmission_file/raft.c"
+    echo "Participant $1,$2,${3:+$3@example.edu},Submitted for grading,,2027-$4 20:00,${5:-}" >>"staff/uploads/$name/book.csv"
+    file="staff/uploads/$name/$2_$1_assignsubmission_file/raft.c"
     mkdir -p "${file%/*}" && cp "$scratch/raft.c" "$file"
 }
 
-# scores <folder>: prints "score/free days" for each row of its grades.
+# scores <deadline>: prints "score/free days" for each row of its grades.
 scores() {
     python3 -c 'import csv, sys
-print(*(row["score"] + "/" + row["late_days_left"] for row in csv.DictReader(open(sys.argv[1]))))' "$1/grades.csv"
+print(*(row["score"] + "/" + row["late_days_left"] for row in csv.DictReader(open(sys.argv[1]))))' "staff/grades/$1/grades.csv"
 }
-has_scores() { expect 0 "^$2\$" scores "$1"; }
+has_scores() { holds "$1 has the scores $2" diff <(scores "$1") <(echo "$2"); }
 
-# grades <"score/free days" of each row> <arguments of batch...>: grades the last download. $ends is its status.
+# grades <"score/free days" of each row>: grades the term, and checks the last sheet. $ends is the status.
 grades() {
-    shows "${ends:-0}" '' batch "$name.d" --rubric raft.json --zone America/New_York \
-        --gradebook "$name.csv" --submitted "$name.csv" --out "$name" "${@:2}"
+    shows "${ends:-0}" '' term staff
     has_scores "$name" "$1"
 }
-next_lab() { grades "$1" --rubric later.json "${@:2}"; }
 
-# remarks <folder> <code> <the submissions of each such remark, as JSON>
-remarks() { json_has "$1/.batch.json" "[.finished.remarks[] | select(.code == \"$2\").submissions] == $3"; }
+# remarks <deadline> <code> <the submissions of each such remark, as JSON>
+remarks() { json_has staff/record/scores.json "[.deadlines[\"$1\"].remarks[] | select(.code == \"$2\").submissions] == $3"; }
+
+listing() { find staff -type f -exec cksum {} + | sort; }
 
 # ---- People ----
 
-term namesakes
-sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
-grades '30/3 18/0' 2A
-sheet 2B && upload 11 'Same Name' two 02-15 && upload 12 'Same Name' one 02-15
-grades '48/0 60/3' 2A 2B --previous 2A
+namesakes_keep_their_own_lateness() {
+    sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
+    sheet 2B && upload 11 'Same Name' two 02-15 && upload 12 'Same Name' one 02-15
+    grades '48/0 60/3'
+    has_scores 2A '30/3 18/0'
+}
 
-thorough || facts_exit
+a_person_may_change_their_name() {
+    thorough || return
+    sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
+    sheet 2B && upload 11 'New Name' two 02-15 && upload 12 'Other Name' one 02-15
+    grades '48/0 60/3'
+    remarks 2B unclear-person '[]'
 
-sheet dropped && upload 11 'Same Name' one 02-15
-grades 60/3 2A 2B --previous 2A
-sheet renamed && upload 11 'New Name' two 02-15 && upload 12 'Other Name' one 02-15
-grades '48/0 60/3' 2A 2B --previous 2A
-remarks renamed unclear-person '[]'
+    decide 'Same Name,2B,,1,,,neat'
+    shows 2 "decisions.csv:2: 'Same Name' fits several people" term staff
+    decide 'New Name,2A,7'
+    grades '60/3 60/3'
+}
 
-# The staff may use a former name or id, unless two people have had it.
-printf '%s\n' name,points,reason 'Same Name,1,neat' >fix.csv
-shows 2 "fix.csv:2: 'Same Name' fits several people" batch --again renamed --corrections fix.csv
+a_newcomer_inherits_nothing_from_a_namesake_who_has_left() {
+    thorough || return
+    sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
+    sheet 2B && upload 11 'Same Name' one 02-15 && upload 13 'Same Name' three 02-15
+    grades '60/3 30/3'
+    remarks 2B unclear-person '[["Same Name_13"]]'
+}
 
-# A newcomer does not inherit from a namesake who has left.
-sheet newcomer && upload 11 'Same Name' one 02-15 && upload 13 'Same Name' three 02-15
-grades '60/3 30/3' 2A 2B --previous 2A
-remarks newcomer unclear-person '[["Same Name_13"]]'
+namesakes_without_addresses_are_unclear_until_a_list_has_those() {
+    thorough || return
+    sheet 2A && upload 1 'Same Name' '' 02-01 && upload 2 'Same Name' '' 02-08 && upload 3 'Zed Other' '' 02-03
+    sheet 2B && upload 11 'Same Name' one 02-15 && upload 13 'Zed Other' zed 02-15
+    grades '30/3 60/1'
+    remarks 2B unclear-person '[["Same Name_11"]]'
 
-# Without addresses the namesakes are unclear, but nobody else has to wait.
-term unclear
-sheet 2A && upload 1 'Same Name' '' 02-01 && upload 2 'Same Name' '' 02-08 && upload 3 'Zed Other' '' 02-03
-grades '30/3 18/0 30/1' 2A
-sheet 2B && upload 11 'Same Name' one 02-15 && upload 13 'Zed Other' zed 02-15
-grades '30/3 60/1' 2A 2B --previous 2A
-remarks 2B unclear-person '[["Same Name_11"]]'
-printf '%s\n' id,email 1,one@example.edu 2,two@example.edu >list.csv
-shows 0 'Same Name_11 has changed from 30 to 60' batch --again 2A --class list.csv --later
-remarks 2B unclear-person '[]'
+    put 2A/teams.csv id,email 1,one@example.edu 2,two@example.edu
+    shows 0 'Same Name_11 has changed from 30 to 60' term staff
+    remarks 2B unclear-person '[]'
+}
 
-# The university has changed all addresses.
-term moved
-sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Bo Birch' bo 02-08
-grades '30/3 18/0' 2A
-sheet 2B && upload 11 'Ada Ash' ash 02-15 && upload 12 'Bo Birch' birch 02-15
-grades '60/3 48/0' 2A 2B --previous 2A
-remarks 2B input '[[]]'
+the_university_may_change_all_addresses() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Bo Birch' bo 02-08
+    sheet 2B && upload 11 'Ada Ash' ash 02-15 && upload 12 'Bo Birch' birch 02-15
+    grades '60/3 48/0'
+    remarks 2B input '[[]]'
+}
 
-# The downloads of the other platforms have lasting ids of their own. Both students change their names.
-# from_PLATFORM <folder> <id> <name> <number of the upload>
+# from_PLATFORM <folder> <id> <name> <number of the upload> [time]
 from_blackboard() {
     local entry="$1/Lab_$2_attempt_2027-02-01-09-00-00"
-    cp "$scratch/raft.c" "${entry}_raft.c" && printf 'Name: %s (%s)\r\n' "$3" "$2" >"$entry.txt"
+    mkdir -p "$1" && cp "$scratch/raft.c" "${entry}_raft.c" && printf 'Name: %s (%s)\r\n' "$3" "$2" >"$entry.txt"
 }
 from_gradescope() {
-    mkdir "$1/submission_$4" && cp "$scratch/raft.c" "$1/submission_$4"
-    printf 'submission_%s:\n  :submitters:\n  - :name: %s\n    :sid: %s\n' "$4" "$3" "$2" >>"$1/submission_metadata.yml"
+    mkdir -p "$1/submission_$4" && cp "$scratch/raft.c" "$1/submission_$4"
+    printf 'submission_%s:\n  :created_at: %s\n  :submitters:\n  - :name: %s\n    :sid: %s\n' \
+        "$4" "${5:-2027-02-01T09:00:00Z}" "$3" "$2" >>"$1/submission_metadata.yml"
 }
-for platform in blackboard gradescope; do
-    term $platform && mkdir first second
-    "from_$platform" first ada 'Same Name' 1 && "from_$platform" first bo 'Same Name' 2
-    "from_$platform" second ada 'New Name' 3 && "from_$platform" second bo 'New Name' 4
-    printf '%s\n' id,submitted ada,2027-02-01T20:00Z bo,2027-02-08T20:00Z >times.csv
-    shows 0 '' batch first 2A --rubric raft.json --submitted times.csv --out 2A
-    shows 0 '' batch second 2A 2B --rubric raft.json --submitted 2027-02-15T20:00Z --previous 2A --out 2B
-    has_scores 2B '60/3 48/0'
-done
+
+the_other_platforms_have_lasting_ids() {
+    thorough || return
+    for platform in blackboard gradescope; do
+        rm -rf staff/{uploads,record,grades}
+        "from_$platform" staff/uploads/2A ada 'Same Name' 1 && "from_$platform" staff/uploads/2A bo 'Same Name' 2
+        "from_$platform" staff/uploads/2B ada 'New Name' 3 && "from_$platform" staff/uploads/2B bo 'New Name' 4
+        put 2A/times.csv id,submitted bo,2027-02-08T20:00Z
+        put 2B/times.csv id,submitted {ada,bo},2027-02-15T20:00Z
+        name=2B grades '60/3 48/0'
+    done
+}
 
 # Ada is punctual and Bo late, and Cy has missed 2A. All three hand in 2B together, and 2C alone.
-term teams
-sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Bo Birch' bo 02-09
-grades '30/3 15/0' 2A
-sheet 2B && upload 11 'Ada Ash' ada 02-15 Red && upload 12 'Bo Birch' bo 02-15 Red && upload 13 'Cy Cedar' cy 02-15 Red
-grades '45/0 60/3 45/3' 2A 2B --previous 2A
-sheet 2C && upload 21 'Ada Ash' ada 02-22 && upload 22 'Bo Birch' bo 02-22 && upload 23 'Cy Cedar' cy 02-22
-grades '100/3 85/0 85/3' --previous 2B
+teams_form_and_split_and_free_days_carry_over_only_on_request() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Bo Birch' bo 02-09
+    sheet 2B && upload 11 'Ada Ash' ada 02-15 Red && upload 12 'Bo Birch' bo 02-15 Red && upload 13 'Cy Cedar' cy 02-15 Red
+    sheet 2C && upload 21 'Ada Ash' ada 02-22 && upload 22 'Bo Birch' bo 02-22 && upload 23 'Cy Cedar' cy 02-22
+    sheet later && upload 32 'Bo Birch' bo 03-03 && upload 34 'Di Dogwood' di 03-03
+    grades '100/1 100/1'
+    has_scores 2A '30/3 15/0'
+    has_scores 2B '45/0 60/3 45/3'
+    has_scores 2C '100/3 85/0 85/3'
 
-# Di joins for the second lab, which has no free days of its own.
-jq 'del(.late_days)' later.json >edited && mv edited later.json
-sheet later && upload 32 'Bo Birch' bo 03-03 && upload 34 'Di Dogwood' di 03-03
-next_lab '80/0 100/1' --previous 2C
+    settle '.carry_late_days = true' && settle 'del(.late_days)' later.json
+    grades '80/0 100/1'
+}
+
+whoever_skips_a_deadline_keeps_the_last_score() {
+    mkdir -p staff/uploads/2{A,B} && tee staff/uploads/{2A/bo,2A/ada,2B/ada}.c <"$scratch/raft.c" >/dev/null
+    put 2A/times.csv name,submitted {ada,bo}',on time' cy,
+    put 2A/teams.csv name ada bo cy
+    put 2B/times.csv name,submitted 'ada,on time'
+    decide 'cy,2A,,,12,,by mail' 'bo,2A,,-1,,,style' 'bo,2B,,,5,,on paper'
+    name=2B grades '60/3 34/3 12/3'
+
+    decide 'bo,2B,,,5,,too late,2A'
+    shows 2 "'bo' has no upload here, and keeps the score of 2A" term staff
+}
 
 # ---- Decisions ----
 
-term override
-sheet 2A 'Due date' && upload 1 'Ada Ash' ada 02-06 '"Monday, 8 February 2027, 11:59 PM"'
-upload 2 'Bo Birch' bo 02-06 '"Monday, 1 February 2027, 11:59 PM"'
-grades '30/3 24/0' 2A
+a_decision_holds_at_later_deadlines_until_its_row_is_deleted() {
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    decide 'Ada Ash,2A,,-4,,,copied' 'Nobody Known,2B,1'
+    shows 0 '^1 decision waits for staff/uploads/2B$' term staff
 
-# Such an upload looks like a fault of the machine. Bo's is left unsettled.
-term ungraded
-printf '%s\n' name,part,score,reason 'Ada Ash,2A,12,read by hand' >fix.csv
-sheet 2A && upload 1 'Ada Ash' ada 02-01 && echo '#error No space left on device' >>"$file"
-upload 2 'Bo Birch' bo 02-01 && echo '#error No space left on device' >>"$file"
-ends=2 grades '12/3 /3' 2A --corrections fix.csv
-sheet 2B && upload 11 'Ada Ash' ada 02-15 && upload 12 'Bo Birch' bo 02-15
-grades '42/3 30/3' 2A 2B --previous 2A
-remarks 2B not-carried '[["Bo Birch_12"]]'
-shows 0 '^confirmed' appeal '2B/reports/Ada Ash_11/student/report.json' --batch 2B
+    sheet 2B && upload 11 'Ada Ash' ada 02-15
+    shows 2 "nobody is known as 'Nobody Known'" term staff
+    decide 'Ada Ash,2A,,-4,,,copied a helper'
+    grades 56/3
+    has_scores 2A 26/3
 
-# The first upload has two versions, so it is refused.
-term repeated
-printf '%s\n' name,score,reason 'Ada Ash,30,as agreed' >total.csv
-printf '%s\n' name,part,score,points,accept,reason 'Ada Ash,2A,30,,,as agreed' 'Ada Ash,2B,,-2,,style' 'Ada Ash,2A,,,budget,slow' >part.csv
-sheet 2A && upload 1 'Ada Ash' ada 02-01
-mkdir "${file%/*}"/{a,b} && mv "$file" "${file%/*}/a" && { cat "$scratch/raft.c" && echo 'int second;'; } >"${file%/*}/b/raft.c"
-grades 30/3 2A --corrections total.csv
-remarks 2A lowered-total '[]'
-sheet 2B && upload 11 'Ada Ash' ada 02-15
-grades 30/3 2A 2B --previous 2A
-sheet 2C && upload 21 'Ada Ash' ada 02-22
-grades 30/3 --previous 2B --corrections total.csv
-remarks 2C lowered-total '[["Ada Ash_21"]]'
+    decide
+    shows 0 'Ada Ash_11 has changed from 56 to 60' term staff
+    has '^import staff/grades/2A/gradebook.csv$'
+    shows 0 '^there is nothing new to import$' term staff
+}
 
-# With their parts, the rows count once, whether or not they are repeated.
-echo name,score,reason >total.csv
-shows 0 '' batch --again 2C --corrections total.csv --corrections part.csv
-shows 0 '' batch --again 2A --corrections total.csv --corrections part.csv --later
-has_scores 2B 58/3
-has_scores 2C 98/3
-json_has '2B/reports/Ada Ash_11/report.json' '[.corrections[].reason] == ["as agreed", "style"]'
+a_score_covers_the_tests_that_are_first_graded_at_its_deadline() {
+    thorough || return
+    settle '.parts += [{name: "strict", tests: [{needs: "2A", test: "TestStrictRefusedVote", points: 4},
+                                                {needs: "2B", test: "TestStrictOldLeader", points: 6}]}]' raft.json
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    sheet 2B && upload 11 'Ada Ash' ada 02-15
 
-# ---- Stale batches ----
+    decide 'Ada Ash,2A,,,20,,agreed' && grades 56/3
+    decide 'Ada Ash,2B,,,20,,agreed' && grades 54/3
+    decide 'Ada Ash,2A,,,1,,appeal,strict' && grades 67/3
+    decide 'Ada Ash,2A,,,1,,paper,total' && grades 70/3
+    has_scores 2A 1/3
+    decide 'Ada Ash,2A,,,20,,agreed' 'Ada Ash,2B,,,25,,agreed anew,2A' && grades 61/3
+    holds 'no student learns which tests that covers' is_true '.corrections | map(has("tests")) == [false]' \
+        'staff/grades/2B/reports/Ada Ash_11/student/report.json'
 
-term stale
-sheet 2A && upload 1 'Ada Ash' ada 02-06
-grades 24/0 2A
-sheet 2B && upload 11 'Ada Ash' ada 02-15
-grades 54/0 2A 2B --previous 2A
-printf '%s\n' name,part,days 'Ada Ash,2A,5' >granted.csv
-cp -R . "$scratch/whole"
-shows 0 'stale now: 2B;' batch --again 2A --extensions granted.csv
-cp 2A/.term.json "$scratch/granted.json"
-sheet later && upload 21 'Ada Ash' ada 03-04
-next_lab 100/0 --previous 2B
-remarks later stale '[[]]'
+    decide 'Ada Ash,2A,,,35,,too much'
+    shows 2 'is above the 34 points' term staff
+    decide 'Ada Ash,2A,,,20,,agreed' 'Ada Ash,2A,,,1,,appeal,strict'
+    shows 2 'decisions.csv:3: .*decisions.csv:2 already sets the score' term staff
+    decide 'Ada Ash,2A,,,20,,agreed' 'Ada Ash,2B,,,1,,appeal,strict'
+    shows 2 "the scores of 'Ada Ash' for 2A and for strict have tests in common" term staff
+}
 
-# The last batch lies elsewhere. A preview lists what the regrade then does, and writes nothing.
-mkdir elsewhere && shows 0 '' batch --again later --out elsewhere/later
-echo name,days >granted.csv
-listing() { find . -type f -exec cksum {} + | sort; }
-before=$(listing)
-shows 0 '' batch --again 2A --later --check
-holds 'three scores would change' test "$(sed -n 's/.*would change from //p' "$out" | paste -sd ,)" = '30 to 24,100 to 70,100 to 70'
-holds 'no file has changed' test "$before" = "$(listing)"
-shows 0 '' batch --again 2A --later
-has_no '^1 graded'
-has_scores later 70/0
-has_scores elsewhere/later 70/0
-shows 0 '^no later batch is stale' batch --again 2A --later
-shows 2 'needs --again' batch 2A.d --rubric raft.json --out new --later
+an_extension_covers_its_own_deadline_unless_it_names_all() {
+    thorough || return
+    settle '.late_days = 0' raft.json
+    sheet 2A && upload 1 'Ada Ash' ada 02-03
+    sheet 2B && upload 11 'Ada Ash' ada 02-17 && upload 12 'Eve Elm' eve 02-15
 
-# A replaced report is still sealed, and repeats its tests; only the lateness differs now.
-shows 1 '^score: 100 there, 70 here' appeal 'later/earlier/Ada Ash_21/1/student/report.json' --batch later
-has '^sources: the same'
+    decide 'Ada Ash,2A,2' && grades '54/ 30/'
+    decide 'Ada Ash,2A,2,,,,,all' && grades '60/ 30/'
+    printf '%s\n' 'name,deadline,until,late days' 'Ada Ash,2A,,3' 'Eve Elm,2A,2027-02-15 23:59' >staff/decisions.csv
+    grades '57/0 60/'
+}
 
-# A batch that was stale before this regrade is brought up to date, too.
-printf '%s\n' name,part,days 'Ada Ash,2B,1' >second.csv
-shows 0 'stale now: (later, elsewhere/later|elsewhere/later, later);' batch --again 2B --extensions second.csv
-shows 0 '^the later batch later:' batch --again 2A --later
-has_no '^the later batch 2B:'
+a_row_for_a_part_applies_within_a_larger_deadline() {
+    thorough || return
+    settle 'del(.parts[].deadline)' raft.json
+    sheet raft && upload 1 'Ada Ash' ada 02-03
+    decide 'Ada Ash,2B,,,5,,agreed'
+    grades 75/3
+}
 
-# A moved deadline reaches the rest of its lab. The other lab keeps its rubric, and says so while its days are stale.
-sed -i 's/02-01T/02-06T/' raft.json && sed -i 's/"points": 100/"points": 50/' later.json
-shows 0 '' batch --again 2A
-shows 0 '' batch --again later --out early
-remarks early stale-days '[[]]'
-shows 0 '' batch --again 2B --later
-has_scores 2B 60/3
-has_scores later 100/0
-has_scores early 50/0
-remarks early stale-days '[]'
+a_table_of_decisions_that_could_be_misread_stops_the_term() {
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    decide 'Ada Ash,2E,1'
+    shows 2 "decisions.csv:2: there is no deadline '2E'; .* 2A 2B 2C raft later kvraft" term staff
+    decide 'Ada Ash,,1'
+    shows 2 "decisions.csv:2: there is no deadline ''" term staff
+    printf '%s\n' name,deadline,day 'Ada Ash,2A,1' >staff/decisions.csv
+    shows 2 "heading 'day' is unknown" term staff
+    printf '%s\n' name,part,days 'Ada Ash,2A,1' >staff/decisions.csv
+    shows 2 'needs a row of headings' term staff
+}
 
-# ---- The file ----
+moodles_due_date_is_an_extension() {
+    thorough || return
+    sheet 2A 'Due date' && upload 1 'Ada Ash' ada 02-06 '"Monday, 8 February 2027, 11:59 PM"'
+    upload 2 'Bo Birch' bo 02-06 '"Monday, 1 February 2027, 11:59 PM"'
+    grades '30/3 24/0'
+}
 
-for damage in 's/"submitted": {/"submitted": {"2A": "noon", /' 's/"submission": "/&x/' 's|raftlab-term/1|raftlab-term/2|' '5q'; do
-    sed -i "$damage" 2A/.term.json
-    shows 2 '2A/.term.json: .*--again' batch 2B.d 2A 2B --rubric raft.json --previous 2A --check
-    shows 0 '' batch --again 2A
-done
+# Such an upload looks like a fault of the machine.
+an_upload_that_was_not_graded_passes_nothing_unless_it_is_corrected() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-01 && echo '#error No space left on device' >>"$file"
+    upload 2 'Bo Birch' bo 02-01 && echo '#error No space left on device' >>"$file"
+    sheet 2B && upload 11 'Ada Ash' ada 02-15 && upload 12 'Bo Birch' bo 02-15
+    decide 'Ada Ash,2A,,,12,,read by hand'
+    ends=2 grades '42/3 30/3'
+    has_scores 2A '12/3 /3'
+    remarks 2B not-carried '[["Bo Birch_12"]]'
+    shows 0 '^confirmed' appeal 'staff/grades/2B/reports/Ada Ash_11/student/report.json' --course staff
+}
 
-# Wherever a regrade ends, the record is the old one or the new one. The next batch follows it, or refuses.
-cc -D_GNU_SOURCE -shared -fPIC -o "$scratch/failing.so" "$root/tests/e2e/failing_batch.c" || exit 2
-for fault in KILL_AT FULL_AT; do
-    seen=''
-    for n in {1..50}; do
-        cd "$scratch" && rm -rf stale && cp -R whole stale && cd stale || exit 2
-        said=$(env LD_PRELOAD="$scratch/failing.so" "$fault=$n" "$lab" batch --again 2A --extensions granted.csv -j 1 2>&1; echo "status $?")
-        [[ $said != *'status 0' ]] || break
+# ---- Uploads that change ----
 
-        record=damaged
-        cmp -s 2A/.term.json ../whole/2A/.term.json && record=old
-        cmp -s 2A/.term.json ../granted.json && record=new
-        "$lab" batch --again 2B >"$out" 2>&1
-        outcome="$record:$?:$(scores 2B)"
-        [[ $outcome =~ ^(old:[02]:54/0|new:2:54/0|new:0:60/3)$ ]]
-        fact "$fault=$n gives $outcome" $? "$said"
-        seen+=" ${outcome%:*}"
+# Adds the rows that the last command has suggested to the times of a deadline.
+confirm() { sed -n 's/^    //p' "$out" >"staff/uploads/$1/times.csv"; }
 
-        shows 0 '' batch --again 2A --extensions granted.csv --later
-        has_scores 2B 60/3
+new_code_never_gets_the_time_of_the_old() {
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    grades 30/3
+    cp 'staff/grades/2A/reports/Ada Ash_1/student/report.json' first.json
+
+    echo 'int second;' >>"$file"
+    before=$(listing)
+    shows 2 '^    Ada Ash_1,2027-02-02T01:00:00Z for [0-9a-f]{8}$' term staff
+    holds 'nothing has changed' test "$before" = "$(listing)"
+    thorough || return
+
+    shows 2 'other code' term staff && confirm 2A
+    grades 30/3
+    echo 'int third;' >>"$file"
+    shows 2 'other code' term staff
+    sed -i s/02-01/02-09/ staff/uploads/2A/book.csv
+    grades 15/0
+
+    shows 0 '^confirmed' appeal first.json --course staff
+    has '^score: 30 there, 30 here'
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    grades 30/3
+}
+
+old_code_keeps_its_time_under_a_newer_worksheet() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    grades 30/3
+    sed -i s/02-01/02-09/ staff/uploads/2A/book.csv && echo notes >"${file%/*}/design.pdf"
+    grades 30/3
+    remarks 2A doubtful-time '[["Ada Ash_1"]]'
+
+    echo 'int second;' >>"$file"
+    grades 15/0
+}
+
+# canvas <archive in uploads> <entry> [a line of code]
+canvas() {
+    rm -rf entries "staff/uploads/$1" && mkdir -p entries "staff/uploads/${1%/*}"
+    { cat "$scratch/raft.c" && echo "${3-}"; } >"entries/$2_raft.c" && zip -qj "staff/uploads/$1" entries/*
+}
+
+canvas_gives_no_time_to_a_replaced_or_late_upload() {
+    thorough || return
+    canvas 2A/submissions.zip ashada_101_1
+    name=2A grades 30/3
+    canvas 2A/submissions.zip ashada_101_2 'int second;'
+    shows 2 '^    ashada_101,on time for ' term staff
+
+    rm -r staff/uploads/2A && canvas 2B/submissions.zip ashada_LATE_101_3
+    shows 2 "nothing gives the time of 'ashada_101'" term staff
+    put 2B/times.csv name,submitted 'ashada_101,2027-02-02 10:00'
+    shows 2 'Canvas marks the uploads below as late' term staff
+    put 2B/times.csv name,submitted 'ashada_101,2027-02-16 10:00'
+    name=2B grades 60/2
+}
+
+a_resubmission_on_gradescope_has_its_own_name_and_time() {
+    thorough || return
+    from_gradescope staff/uploads/2A/submissions ada 'Ada Ash' 1
+    name=2A grades 30/3
+    from_gradescope staff/uploads/2A/submissions-2 ada 'Ada Ash' 2 2027-02-06T09:00:00Z
+    echo 'int second;' >>staff/uploads/2A/submissions-2/submission_2/raft.c
+    name=2A grades 24/0
+}
+
+an_acceptance_is_about_one_upload() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    decide 'Ada Ash,2A,,,,budget,slow'
+    report='staff/grades/2A/reports/Ada Ash_1/report.json'
+    grades 30/3
+    json_has "$report" '.corrections[0].accept == "budget"'
+
+    sheet 2A && upload 1 'Ada Ash' ada 02-02 && echo 'int second;' >>"$file"
+    shows 0 'accepts another upload' term staff
+    json_has "$report" '.corrections == null'
+    decide "Ada Ash,2A,,,,$(grep -oE 'budget for [0-9a-f]+' "$out"),still slow"
+    grades 30/2
+    json_has "$report" '.corrections[0].accept == "budget"'
+}
+
+no_graded_upload_vanishes_unless_it_is_withdrawn() {
+    thorough || return
+    canvas 2A/one.zip ashada_101_1 && canvas 2A/two.zip birchbo_102_2
+    name=2A grades '30/3 30/3'
+    canvas 2A/three.zip birchbo_102_3 'int second;'
+    shows 2 'two downloads in .* different uploads of birchbo_102' term staff
+
+    rm staff/uploads/2A/t*.zip
+    shows 2 '^    birchbo_102,withdrawn [0-9a-f]{8}$' term staff && confirm 2A
+    shows 0 '^birchbo_102 is no longer among the submissions' term staff
+    has_scores 2A 30/3
+}
+
+# ---- Folders ----
+
+a_students_own_archive_is_no_download() {
+    thorough || return
+    settle 'del(.parts[].deadline)' raft.json
+    mkdir -p staff/uploads/2A/bo && cp "$scratch/raft.c" staff/uploads/2A/bo && zip -qj staff/uploads/2A/ada.zip "$scratch/raft.c"
+    shows 0 '30 of 30 +graded +ada' term staff
+    has '30 of 30 +graded +bo'
+}
+
+a_folder_that_would_give_wrong_scores_stops_the_term() {
+    shows 2 'there is nothing to grade' term staff
+    sheet 2B && upload 11 'Ada Ash' ada 02-15
+    shows 2 'part 2A was due before 2B, but has no uploads' term staff
+
+    mv staff/uploads/2B staff/uploads/2B-spring
+    shows 2 'uploads/2B-spring is not the folder of a deadline' term staff
+    rm -r staff/uploads/2B-spring
+
+    put 2A/ada/warmup.c "$("$root/tests/stages/cut.sh" 0-warmup 0D)"
+    shows 2 'but some of the lab 0-warmup' term staff
+
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    mkdir -p staff/grades/2A && echo mine >staff/grades/2A/grades.csv
+    shows 2 'grades/2A has files that' term staff
+    holds 'they stay' grep -qx mine staff/grades/2A/grades.csv
+}
+
+the_course_settles_a_column_that_is_in_doubt() {
+    thorough || return
+    canvas 2A/submissions.zip ashada_101_1
+    put 2A/book.csv 'Student,ID,Section,Lab 2A (1),Quiz 2A (2),Lab 12A (3)' 'Points Possible,,,60,5,5' 'Ada Ash,101,A,,,'
+    shows 2 'unclear where the scores go; .*"columns": \{"2A"' term staff
+    settle '.columns = {"2A": "Lab 2A"}'
+    name=2A grades 30/3
+    holds 'that column has the score' grep -q '^Ada Ash,101,A,60' staff/grades/2A/gradebook.csv
+}
+
+a_preview_lists_the_changes_and_writes_nothing() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-06
+    grades 24/0
+    sheet 2B && upload 11 'Ada Ash' ada 02-15
+    decide 'Ada Ash,2A,5'
+    before=$(listing)
+    shows 0 'Ada Ash_1 would change from 24 to 30' term staff --check
+    has '60 of 60 +graded +Ada Ash_11'
+    holds 'no file has changed' test "$before" = "$(listing)"
+}
+
+first_seed() { jq -r '.tests[0].runs[0].seed' "$1/report.json"; }
+
+each_deadline_has_seeds_that_nothing_else_reveals() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    sheet 2B && upload 1 'Ada Ash' ada 02-15
+    sheet later && upload 1 'Ada Ash' ada 03-01
+    grades 100/3
+    shows 0 '' grade 2A --course staff --lab raft --impl "$file" --out preview
+
+    seeds=$(for folder in staff/grades/*/reports/* preview; do first_seed "$folder"; done)
+    holds 'there are four' test "$(sort -u <<<"$seeds" | grep -cE '^[0-9]{9,}$')" = 4
+    settle '.seed = 2' raft.json && settle '.secret = "a secret that has leaked"'
+    shows 0 '' term staff
+    has_no '^[1-9] graded'
+}
+
+a_damaged_record_gives_the_same_scores_or_a_message() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-06
+    sheet 2B && upload 11 'Ada Ash' ada 02-15
+    grades 54/0
+    rm -r staff/uploads && mv staff whole
+
+    mapfile -t files < <(cd whole && find record -type f ! -path 'record/programs/*' ! -path 'record/2B/*')
+    for file in "${files[@]}"; do
+        for damage in 'rm' 'truncate -s 40'; do
+            rm -rf staff && cp -R whole staff && $damage "staff/$file"
+            "$lab" term staff >"$out" 2>&1
+            outcome="$?:$(scores 2A):$(scores 2B)"
+            [[ $outcome == '0:24/0:54/0' ]] || { [[ $outcome == '2:24/0:54/0' ]] && grep -q '^raftlab: ' "$out"; }
+            fact "$damage $file gives $outcome" $?
+        done
     done
-    holds "$fault has left both records" grep -q 'old:2.*new:0' <(echo "$seen")
-done
 
-# ---- The zone and the compiler ----
+    for damage in '.uploads[].submitted = "noon"' '.people[0].submission = "x"' '.format = "raftlab-term/3"' '.book.file = "../x"'; do
+        rm -rf staff && cp -R whole staff && settle "$damage" record/2A/deadline.json
+        shows 2 'record/2A/deadline.json: .*restore it from a backup' term staff
+    done
+}
 
-term zone
-mkdir staff class && cp "$scratch/raft.c" class/ada.c
-course() { jq -n "{format: \"raftlab-course/1\", secret: \"0123456789abcdef\", $1, labs: {raft: \"raft.json\"}}" >staff/course.json; }
-due() { jq ".late_days = 0 | .parts = [.parts[0] | .deadline = \"$1\"]" raft.json >staff/raft.json; }
-printf '%s\n' name,submitted 'ada,2027-11-08 23:30' >times.csv
+# ---- Interruptions ----
+
+the_same_command_finishes_after_a_kill_or_a_full_disk() {
+    thorough || return
+    cc -D_GNU_SOURCE -shared -fPIC -o failing.so "$root/tests/e2e/failing_batch.c" || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-06
+    grades 24/0
+    sheet 2B && upload 11 'Ada Ash' ada 02-15
+    decide 'Ada Ash,2A,5'
+    mv staff whole
+
+    step=$(exhaustive && echo 1 || echo 4)
+    for fault in KILL_AT FULL_AT; do
+        for ((n = 1; n < 200; n += step)); do
+            rm -rf staff && cp -R whole staff
+            first=$(env LD_PRELOAD="$PWD/failing.so" "$fault=$n" "$lab" term staff -j 1 2>&1; echo "status $?")
+            [[ $first != *'status 0' ]] || break
+
+            shows 0 '' term staff
+            grep -q 'Ada Ash_1 has changed from 24 to 30' "$out" && grep -q '^import staff/grades/2A/gradebook.csv' "$out"
+            fact "after $fault=$n, the staff still learn of the change" $? "$first"
+            holds 'the scores are whole' test "$(scores 2A) $(scores 2B)" = '30/3 60/3'
+        done
+        fact "$fault has ended the command at many places, but not at all" $((n < 30 || n >= 200))
+    done
+}
+
+a_second_command_waits_for_the_first() {
+    thorough || return
+    sheet 2A && upload 1 'Ada Ash' ada 02-06
+    exec {held}<staff && flock "$held"
+    "$lab" term staff >waiting 2>&1 {held}<&- &
+    eventually grep -q 'waiting for another raftlab' waiting
+    decide 'Ada Ash,2A,5'
+    exec {held}<&-
+
+    wait $!
+    fact 'it succeeds' $?
+    has_scores 2A 30/3
+}
+
+# ---- The zone ----
 
 # The clocks went back the day before.
-course 'zone: "America/New_York"' && due '2027-11-08 23:59'
-shows 0 '' batch class --course staff --submitted times.csv --out grades
-has_scores grades 30/
-remarks grades input '[]'
-due 2027-11-08T23:59:00-04:00
-shows 0 '' batch --again grades
-has_scores grades 27/
-remarks grades input '[[]]'
-course 'zone: "Mars/Olympus"'
-shows 2 'zone: must be' rubric --course staff
-course 'note: ""' && due '2027-11-08 23:59'
-shows 2 'deadline: must be' rubric --course staff
+a_deadline_follows_the_zone_of_the_course() {
+    thorough || return
+    put 2A/times.csv name,submitted 'ada,2027-11-08 23:30' && cp "$scratch/raft.c" staff/uploads/2A/ada.c
+    settle '.late_days = 0 | .parts = [.parts[0] | .deadline = "2027-11-08 23:59"]' raft.json
+    name=2A grades 30/
+    remarks 2A input '[]'
 
-term compiler
-mkdir class && { cat "$scratch/raft.c" && printf '#ifdef __clang__\n#error only for gcc\n#endif\n'; } >class/ada.c
-CC=clang shows 0 '' batch class 2A --rubric raft.json --out grades
-json_has grades/reports/ada/report.json '.status == "does not compile" and (.built_with | test("^clang [0-9]+$"))'
-CC=gcc shows 0 '^ada is graded again: the compiler is now gcc' batch --again grades
-has_scores grades 30/3
+    settle '.parts[0].deadline = "2027-11-08T23:59:00-04:00"' raft.json
+    name=2A grades 27/
+    remarks 2A input '[[]]'
 
-# ---- A term that version 0.8 began ----
+    settle '.zone = "Mars/Olympus"'
+    shows 2 'zone: must be' term staff
+    settle 'del(.zone)' && settle '.parts[0].deadline = "2027-11-08 23:59"' raft.json
+    shows 2 'deadline: must be' term staff
+}
 
-cd "$scratch" && cp -R --no-preserve=mode "$root/build/stored/f1c6599/term" begun && cd begun || exit 2
-sed -i "s|\"/course/term|\"$PWD|" ./*/.batch.json
-cp ../stale/later.json .
-printf '%s\n' name,submitted {ada,bob},2027-03-02T09:00Z >later.csv
-shows 0 '' batch uploads --rubric later.json --submitted later.csv --previous 2B --out later
-has_scores later '90/0 90/0'
+drawn_terms_have_the_scores_of_the_model_after_any_history() {
+    thorough || return
+    tally "$root/tests/support/term_people.py" "$lab" 1 "$(exhaustive && echo 12 || echo 3)"
+}
 
-# Its free days are derived from its uploads, so an extension reaches the next lab while 2B is untouched.
-printf '%s\n' name,part,days bob,2A,3 >granted.csv
-(umask 077 && seq 32 >staff/seal.key)
-shows 0 'stale now: 2B, later;' batch --again 2A --extensions granted.csv
-shows 0 '' batch --again later
-has_scores later '90/0 100/0'
-
-tally "$root/tests/support/term_people.py" "$lab" 1 "$(exhaustive && echo 12 || echo 3)"
-facts_end
+run_cases "$@"

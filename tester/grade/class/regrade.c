@@ -11,6 +11,7 @@
 #include "tester/grade/candidate.h"
 #include "tester/grade/class/summary.h"
 #include "tester/grade/earlier.h"
+#include "tester/grade/grade_folder.h"
 #include "tester/grade/grading.h"
 #include "tester/grade/sheet.h"
 #include "tester/grade/status.h"
@@ -95,13 +96,16 @@ static bool log_to(const char *folder)
 static struct hash inputs_of(const struct regrading *task, const char *folder)
 {
     const struct terms *terms = task->terms;
-    char *report = text_of("%s/report.json", folder);
-    json_t *inputs =
-        json_pack("[s, s, s, s, s, s, i, O]", hash_file_or_empty(report).text,
-                  member_text(task->student->facts, "content"), terms->hash.hex,
-                  terms->build, candidate_compiler_for(false).name,
-                  candidate_compiler_for(true).name, (int)task->reruns,
-                  task->student->standing);
+    char *report = text_of("%s/" GRADE_REPORT, folder);
+    char *feedback = text_of("%s/" GRADE_FEEDBACK_JSON, folder);
+    json_t *inputs = json_pack(
+        "[s, s, s, s, s, s, s, i, O]", hash_file_or_empty(report).text,
+        hash_file_or_empty(feedback).text,
+        member_text(task->student->facts, "content"), terms->hash.hex,
+        terms->build, candidate_compiler_for(false).name,
+        candidate_compiler_for(true).name, (int)task->reruns,
+        task->student->standing);
+    free(feedback);
     free(report);
 
     for (size_t i = 0; i < task->roster->people_count; i++) {
@@ -233,9 +237,6 @@ static bool find_reuse(const struct regrading *task, const char *folder,
     reuse->stands =
         !reuse->again && has_same_terms(task, old) && is_decided(task, old) &&
         json_equal(json_object_get(old, "intake"), submission.account);
-    if (reuse->stands) {
-        return true;
-    }
 
     reuse->earlier.spent = file_json(text_of("%s/" GRADING_SPENT, folder));
     if (!reuse->again && !stays_refused && !reuse->earlier.spent) {
@@ -326,6 +327,12 @@ static json_t *grade_again(const struct regrading *task, const char *folder,
                      reuse->again);
 }
 
+static bool has_feedback(const json_t *report, const char *folder)
+{
+    return !json_object_get(report, "tests") ||
+           file_json(text_of("%s/" GRADE_FEEDBACK_JSON, folder));
+}
+
 json_t *regrade(const struct regrading *task)
 {
     const struct student *student = task->student;
@@ -343,7 +350,7 @@ json_t *regrade(const struct regrading *task)
          (has_grade && !find_reuse(task, folder, &reuse)))) {
         return NULL;
     }
-    if (reuse.stands) {
+    if (reuse.stands && has_feedback(reuse.old, folder)) {
         return keep_summary(task, folder,
                             summarize(task, reuse.old, "kept", NULL));
     }

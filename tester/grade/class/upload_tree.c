@@ -52,7 +52,8 @@ static bool walk_tree(struct walk *walk, const char *path, int options)
     return ok;
 }
 
-/* An upload that is one file is opened as an archive, whatever its name. */
+/* The most bytes that a grade reads of an entry. An upload that is one file is
+ * opened as an archive, whatever its name. */
 static size_t limit_of(const FTSENT *entry, const char *name)
 {
     char *tidy = name_tidy(name);
@@ -60,7 +61,17 @@ static size_t limit_of(const FTSENT *entry, const char *name)
                        ? (size_t)PACKING_MIB_MAX << 20
                        : upload_limit_of(tidy);
     free(tidy);
-    return limit;
+    return entry->fts_info == FTS_F ? limit : 0;
+}
+
+/* Count a file that a grade reads, unless it or the upload is too large. */
+static bool fits(struct walk *walk, const FTSENT *entry, size_t limit)
+{
+    enum { BYTES_MAX = 2 * (PACKING_MIB_MAX << 20) }; /* a grade reads half */
+    size_t size = (size_t)entry->fts_statp->st_size;
+    bool does = size <= limit && walk->bytes <= BYTES_MAX;
+    walk->bytes += does ? size : 0;
+    return does;
 }
 
 /* ---- Hashes ---------------------------------------------------------------*/
@@ -68,8 +79,9 @@ static size_t limit_of(const FTSENT *entry, const char *name)
 static bool add_hash(struct walk *walk, const FTSENT *entry, const char *name)
 {
     struct hash content = {""};
-    if (entry->fts_info == FTS_F &&
-        (walk->reads_all || limit_of(entry, name) > 0)) {
+    size_t limit = limit_of(entry, name);
+    if (walk->reads_all ? entry->fts_info == FTS_F
+                        : limit > 0 && fits(walk, entry, limit)) {
         content = hash_file_or_empty(entry->fts_path);
     }
 
@@ -114,11 +126,8 @@ char *upload_tree_file(const char *path)
  * file, a link, or a hole that is too large. */
 static bool copy_entry(struct walk *walk, const FTSENT *entry, const char *name)
 {
-    enum { BYTES_MAX = 2 * (PACKING_MIB_MAX << 20) }; /* a grade reads half */
-    size_t limit = entry->fts_info == FTS_F ? limit_of(entry, name) : 0;
-    bool is_too_large =
-        limit > 0 &&
-        ((size_t)entry->fts_statp->st_size > limit || walk->bytes > BYTES_MAX);
+    size_t limit = limit_of(entry, name);
+    bool is_too_large = limit > 0 && !fits(walk, entry, limit);
 
     struct bytes content = {NULL, 0};
     if (entry->fts_errno != 0 ||
@@ -129,7 +138,6 @@ static bool copy_entry(struct walk *walk, const FTSENT *entry, const char *name)
         return false;
     }
 
-    walk->bytes += content.size;
     bool ok = file_write(walk->to, name, content);
     bytes_free(&content);
 
@@ -147,10 +155,6 @@ static bool copy_entry(struct walk *walk, const FTSENT *entry, const char *name)
 
 bool upload_tree_copy(const char *path, const char *folder)
 {
-    if (access(folder, F_OK) == 0) {
-        return true;
-    }
-
     char *partial = text_of("%s.partial", folder);
     struct walk walk = {copy_entry, .to = partial};
     remove_folder(partial);
@@ -158,6 +162,9 @@ bool upload_tree_copy(const char *path, const char *folder)
               walk_tree(&walk, path, 0);
 
     folder_clear(partial, ".begun");
+    if (ok) {
+        remove_folder(folder);
+    }
     if (ok && rename(partial, folder) != 0) {
         complain("cannot make %s: %s", folder, strerror(errno));
         ok = false;

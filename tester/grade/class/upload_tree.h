@@ -18,8 +18,8 @@ struct hash upload_tree_hash_all(const char *path);
  * folder. */
 char *upload_tree_file(const char *path);
 
-/* Make a folder with all that a grade can read, unless it exists. It appears
- * whole or not at all. False: a line says why it does not. */
+/* Replace a folder by one with all that a grade can read. The copy has the same
+ * hash, and appears whole or not at all. False: a line says why it does not. */
 bool upload_tree_copy(const char *path, const char *folder);
 
 #endif

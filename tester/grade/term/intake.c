@@ -43,10 +43,55 @@ static struct hash hash_of_inputs(const struct term *term,
     return hash;
 }
 
+static char *name_of_book(struct bytes content)
+{
+    return text_of("book-%.16s.csv", digest_of(content).hex);
+}
+
+bool intake_has_book(const json_t *book, const char *folder)
+{
+    struct bytes content;
+    char *path = text_of("%s/%s", folder, member_text(book, "file"));
+    char *name =
+        file_read(path, SIZE_MAX, &content) ? name_of_book(content) : NULL;
+    bool has = name && member_is(book, "file", name);
+    bytes_free(&content);
+    free(name);
+    free(path);
+    return has;
+}
+
+bool intake_has_sources(const json_t *upload, const char *folder)
+{
+    char *sources = text_of("%s/" TERM_SOURCES, folder);
+    char *path = deadline_sources(upload, sources);
+    bool has = path[0] != '\0' &&
+               member_is(upload, "content", upload_tree_hash(path).text);
+    free(path);
+    free(sources);
+    return has;
+}
+
+static bool is_recorded(const struct term *term, const struct due *due,
+                        struct hash inputs)
+{
+    const char *name;
+    json_t *upload, *uploads = json_object_get(due->recorded, "uploads");
+    const json_t *book = json_object_get(due->recorded, "book");
+    char *folder = term_record_of(term, due);
+    bool is = member_is(due->recorded, "inputs", inputs.text) &&
+              (!book || intake_has_book(book, folder));
+    json_object_foreach(uploads, name, upload)
+    {
+        is = is && intake_has_sources(upload, folder);
+    }
+    free(folder);
+    return is;
+}
+
 bool intake_has_news(const struct term *term, const struct due *due)
 {
-    return due->uploads &&
-           !member_is(due->recorded, "inputs", hash_of_inputs(term, due).text);
+    return due->uploads && !is_recorded(term, due, hash_of_inputs(term, due));
 }
 
 const char *intake_column(const struct term *term, const struct due *due,
@@ -70,7 +115,8 @@ bool intake_keep_sources(const struct student *student, const char *folder)
 {
     char *copy = text_of("%s/" TERM_SOURCES "/%s", folder,
                          member_text(student->facts, "content"));
-    bool kept = upload_tree_copy(student->path, copy);
+    bool kept = intake_has_sources(student->facts, folder) ||
+                upload_tree_copy(student->path, copy);
     free(copy);
     return kept;
 }
@@ -86,7 +132,7 @@ bool intake_keep_book(const struct gradebook *book,
         return false;
     }
 
-    char *name = text_of("book-%.16s.csv", digest_of(content).hex);
+    char *name = name_of_book(content);
     json_t *kept =
         json_pack("{s:s, s:O*}", "file", name, "same_ids", table->same_ids);
     members_copy(kept, json_object_get(deadline, "book"),
@@ -166,7 +212,7 @@ static json_t *deadline_of(const struct due *due, const struct records *records,
 static bool take_in(const struct term *term, const struct due *due)
 {
     struct hash inputs = hash_of_inputs(term, due);
-    if (member_is(due->recorded, "inputs", inputs.text)) {
+    if (is_recorded(term, due, inputs)) {
         return true;
     }
 

@@ -13,7 +13,15 @@
 
 #define STEP_INTAKE "intake"
 
-/* Have the deadline's folder or the course changed since they were last read?
+/* Has a deadline's folder in the record an undamaged copy of this upload? The
+ * latter may also be the facts of a submission. */
+bool intake_has_sources(const json_t *upload, const char *folder);
+
+/* The same for a deadline's "book". */
+bool intake_has_book(const json_t *book, const char *folder);
+
+/* Have the deadline's folder or the course changed since they were last read,
+ * or does the record lack sources that the folder can supply?
  */
 bool intake_has_news(const struct term *term, const struct due *due);
 

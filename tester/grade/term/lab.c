@@ -2,9 +2,7 @@
  * Layer: tester/grade/term. See lab.h. */
 #include "tester/grade/term/lab.h"
 
-#include <fcntl.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/assert.h"
 #include "tester/grade/class/batch.h"
@@ -31,20 +29,20 @@ struct grading {
     size_t now;        /* this one's place there */
     struct due_terms own;
     struct records records;
-    char *book;                /* the path of its copy */
-    const char *old_tables[2]; /* for the options */
+    char *store; /* term_store_of() */
+    char *book;  /* the path of its copy */
 };
 
 /* ---- The class ------------------------------------------------------------*/
 
-/* A preview has its new files elsewhere. The caller frees the result. */
-static char *path_of_kept(const struct grading *g, const char *name)
+/* The folder with an undamaged copy of an upload or a book, borrowed; or NULL.
+ */
+static const char *home_of(const struct grading *g, const json_t *kept,
+                           bool (*has)(const json_t *, const char *))
 {
-    char *store = term_store_of(g->term, g->due);
-    char *path =
-        text_of("%s/%s", file_exists(store, name) ? store : g->own.out, name);
-    free(store);
-    return path;
+    return has(kept, g->store)     ? g->store
+           : has(kept, g->own.out) ? g->own.out
+                                   : NULL;
 }
 
 static void get_class(struct grading *g, const json_t *deadline)
@@ -53,11 +51,9 @@ static void get_class(struct grading *g, const json_t *deadline)
     deadline_get_class(deadline, TERM_SOURCES, roster);
     for (size_t i = 0; i < roster->student_count; i++) {
         struct student *student = roster->students[i];
-        char *path = path_of_kept(g, student->path);
-        if (student->path[0] == '\0' ||
-            faccessat(AT_FDCWD, path, F_OK, AT_SYMLINK_NOFOLLOW) != 0) {
-            path[0] = '\0';
-        }
+        const char *home = home_of(g, student->facts, intake_has_sources);
+        char *path =
+            home ? text_of("%s/%s", home, student->path) : lab_xstrdup("");
         free(student->path);
         student->path = path;
     }
@@ -70,34 +66,46 @@ static bool has_rows_of_class(const struct records *records)
         size_t row = records->roster.people[i]->book_row;
         has &= row == 0 || row < records->book.table.count;
     }
-
-    if (!has) {
-        complain("the record lacks rows of its copy of the grade book; restore "
-                 "it from a backup, or export book.csv again");
-    }
     return has;
+}
+
+static bool read_copy_of_book(struct grading *g, const json_t *deadline,
+                              const char *home)
+{
+    const json_t *book = json_object_get(deadline, "book");
+    g->book = text_of("%s/%s", home, member_text(book, "file"));
+    g->own.terms.options.grade.gradebook = g->book;
+
+    struct options options = g->own.terms.options;
+    options.grade.column = intake_column(g->term, g->due, deadline);
+    options.grade.encoding =
+        json_string_value(json_object_get(book, "encoding"));
+    options.grade.old_tables =
+        (const char *[]){member_flag(book, "is_old") ? g->book : NULL, NULL};
+
+    bool is_read = gradebook_read(&g->records.book, &options, "");
+    g->records.book.table.same_ids =
+        json_incref(json_object_get(book, "same_ids"));
+    return is_read;
 }
 
 static bool read_book(struct grading *g, const json_t *deadline)
 {
     const json_t *book = json_object_get(deadline, "book");
-    if (book) {
-        g->book = path_of_kept(g, member_text(book, "file"));
-        g->old_tables[0] = member_flag(book, "is_old") ? g->book : NULL;
-        g->own.terms.options.grade.gradebook = g->book;
-
-        struct options options = g->own.terms.options;
-        options.grade.column = intake_column(g->term, g->due, deadline);
-        options.grade.encoding =
-            json_string_value(json_object_get(book, "encoding"));
-        options.grade.old_tables = g->old_tables;
-        if (!gradebook_read(&g->records.book, &options, "")) {
-            return false;
-        }
-        g->records.book.table.same_ids =
-            json_incref(json_object_get(book, "same_ids"));
+    const char *home = book ? home_of(g, book, intake_has_book) : NULL;
+    if (home && !read_copy_of_book(g, deadline, home)) {
+        return false;
     }
-    return has_rows_of_class(&g->records);
+
+    bool is_whole = (home || !book) && has_rows_of_class(&g->records);
+    if (!is_whole) {
+        complain(
+            "the copy of the grade book in %s is damaged; restore it from a "
+            "backup, or put the download and book.csv into %s/" COURSE_UPLOADS
+            "/%s again",
+            g->own.out, g->term->course.folder, g->due->name);
+    }
+    return is_whole;
 }
 
 static bool has_own_upload(const struct grading *g, const struct item *item)
@@ -279,11 +287,13 @@ static bool grade_deadline(struct grading *g, json_t *graded)
     fflush(stdout);
     remarks_hold();
     g->records.deadlines = json_incref(graded);
+    g->store = term_store_of(g->term, g->due);
 
     bool ok = due_terms_open(&g->own, g->term, g->due) && read_class(g) &&
               grade_class(g);
     records_free(&g->records);
     due_terms_close(&g->own);
+    free(g->store);
     free(g->book);
     return ok;
 }

@@ -143,6 +143,12 @@ static int cmd_similar(const struct options *options)
         read = read_class(&reading, options->names[i],
                           i == 0 ? AUTHOR_NEW : AUTHOR_OLD);
     }
+    if (read && reading.submissions < 2) {
+        read = false;
+        complain("similar: %s has only one submission, so nothing was "
+                 "compared; if it holds a download, name that instead",
+                 options->names[0]);
+    }
     if (read) {
         print_ranking(&reading);
     }

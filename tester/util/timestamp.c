@@ -3,6 +3,7 @@
 #include "tester/util/timestamp.h"
 
 #include <ctype.h>
+#include <jansson.h>
 #include <string.h>
 
 #include "tester/util/files.h"
@@ -178,15 +179,10 @@ static long offset_at(time_t when)
     return local.tm_gmtoff;
 }
 
-time_t timestamp_add_days(time_t when, int days, const char *zone)
+static time_t add_days_in_zone(time_t when, int days, const char *zone)
 {
-    long offset;
-    time_t later = when + (time_t)days * DAY;
-    if (days == 0 || zone[0] == '\0' || read_offset(zone, &offset)) {
-        return later;
-    }
     char *before = enter_zone(zone);
-    time_t clock = later + offset_at(when);
+    time_t clock = when + (time_t)days * DAY + offset_at(when);
     /* If the clocks change on that day, the offset after it may not hold yet.
      */
     time_t result = clock - offset_at(clock + DAY);
@@ -194,6 +190,28 @@ time_t timestamp_add_days(time_t when, int days, const char *zone)
         result = clock - offset_at(clock - DAY);
     }
     leave_zone(before);
+    return result;
+}
+
+time_t timestamp_add_days(time_t when, int days, const char *zone)
+{
+    long offset;
+    if (days == 0 || zone[0] == '\0' || read_offset(zone, &offset)) {
+        return when + (time_t)days * DAY;
+    }
+
+    /* Entering a zone reads its file, and a class asks for the same few days
+     * once for each test of each student. */
+    static json_t *known;
+    known = known ? known : json_object();
+    char *question = text_of("%lld %d %s", (long long)when, days, zone);
+    if (!json_object_get(known, question)) {
+        json_object_set_new_nocheck(
+            known, question, json_integer(add_days_in_zone(when, days, zone)));
+    }
+
+    time_t result = json_integer_value(json_object_get(known, question));
+    free(question);
     return result;
 }
 

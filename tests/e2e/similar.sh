@@ -52,5 +52,7 @@ shows 2 'takes one folder' similar now old
 shows 2 'takes one folder' similar now --against
 shows 2 'missing: No such file' similar now --against missing
 shows 2 'empty has no submission' similar empty
+mkdir alone && echo 'int one;' >alone/ada.c
+shows 2 'alone has only one submission, so nothing was compared' similar alone
 shows 2 'base empty: must be' similar now --base empty
 facts_end

@@ -36,8 +36,8 @@ expect 2 '^Task 1 of ' follow 'Teach Raft'
 json_has mine/build/raftlab/last-failure.json '.test == "TestStepCandidate"'
 
 holds 'the start for instructors succeeds' follow 'Grade a class'
-json_has class/grades/reports/ada/student/report.json '.score > 0 and .score == .max_score'
-json_has class/grades/reports/bob/student/report.json '.score == 0'
+json_has staff/grades/2A/reports/ada/student/report.json '.score > 0 and .score == .max_score'
+json_has staff/grades/2A/reports/bob/student/report.json '.score == 0'
 expect 2 '^Task 1 of ' make -s -C handout/raft next
 
 # images.sh follows the commands for the container.

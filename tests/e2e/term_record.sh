@@ -167,6 +167,20 @@ whoever_skips_a_deadline_keeps_the_last_score() {
 
 # ---- Decisions ----
 
+only_an_extension_covers_all_and_only_a_correction_the_total() {
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    decide 'Ada Ash,2A,,-1,,,style,all'
+    shows 2 "decisions.csv:2: only an extension can cover 'all'" term staff
+    decide 'Ada Ash,2A,5,,,,illness,total'
+    shows 2 "decisions.csv:2: only a correction can be of the 'total'" term staff
+}
+
+namesakes_are_told_apart_in_remarks() {
+    sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Ada Ash' ash 02-01
+    sheet 2B && upload 11 'Bo Birch' bo 02-15
+    shows 0 "lacks: 'Ada Ash .ada@example.edu.', 'Ada Ash .ash@example.edu.'" term staff
+}
+
 a_decision_holds_at_later_deadlines_until_its_row_is_deleted() {
     sheet 2A && upload 1 'Ada Ash' ada 02-01
     decide 'Ada Ash,2A,,-4,,,copied' 'Nobody Known,2B,1'

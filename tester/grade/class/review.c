@@ -30,8 +30,11 @@ static void review_status(const json_t *row, const char *out)
     } else if (member_flag(row, "for_staff")) {
         remark(REMARK_INCONCLUSIVE, name, "%s", note);
     } else if (json_object_get(row, "kept_from")) {
-        remark(REMARK_NOTE, NULL, "%s keeps the score of %s",
-               member_text(row, "name"), member_text(row, "kept_from"));
+        const char *id = member_text(row, "id");
+        bool adds = id[0] != '\0' && !member_is(row, "name", id);
+        remark(REMARK_NOTE, NULL, "%s%s%s%s keeps the score of %s",
+               member_text(row, "name"), adds ? " (" : "", adds ? id : "",
+               adds ? ")" : "", member_text(row, "kept_from"));
     } else if (status != GRADE_GRADED && json_object_get(row, "score")) {
         remark(REMARK_NOT_RUN, name, "has a score, but no test ran (%s); %s",
                grade_status_word(status), note);

@@ -45,7 +45,8 @@ bool reading_give(struct reading *r, const char *member, const char *part,
               member_number(r->given, own) == (double)value ||
               matching_lists_uploads(&r->table) ||
               table_complain(&r->table, r->row,
-                             "an earlier line says something else about '%s'",
+                             "an earlier line says something else about '%s'; "
+                             "keep only the row that should count",
                              r->label);
     const json_t *days = json_object_get(reading_standing(r), member);
     if (json_is_number(days) && json_number_value(days) != (double)value &&

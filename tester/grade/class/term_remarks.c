@@ -6,6 +6,26 @@
 #include "tester/grade/remarks.h"
 #include "tester/util/text.h"
 
+/* A person's name, and what tells them from a namesake. The caller frees it. */
+static char *label_of(const struct earlier_uploads *past, struct person_at who)
+{
+    const json_t *deadline = json_array_get(past->deadlines, who.deadline);
+    const json_t *entry = people_entry(past->people, who), *other;
+    const char *name = member_text(entry, "name");
+    bool has_namesake = false;
+    for (size_t i = 0; (other = member_at(deadline, "people", i)); i++) {
+        has_namesake |= i != who.index && member_is(other, "name", name);
+    }
+
+    for (enum id_kind kind = 0; has_namesake && kind < ID_KINDS; kind++) {
+        const json_t *id = json_array_get(ids_of(entry, kind), 0);
+        if (id) {
+            return text_of("%s (%s)", name, json_string_value(id));
+        }
+    }
+    return lab_xstrdup(name);
+}
+
 /* Moodle numbers its participants anew each time, so an id of no particular
  * kind is not worth a word. */
 static void review_ids(const struct earlier_uploads *past,
@@ -27,12 +47,12 @@ static void review_leavers(const struct earlier_uploads *past,
     const json_t *entry;
     char *names = NULL;
     for (size_t i = 0; (entry = member_at(step->deadline, "people", i)); i++) {
-        struct person_at now;
+        struct person_at then = {step->number, i}, now;
         if (!member_flag(entry, "is_team") &&
-            !people_find(past->people, (struct person_at){step->number, i},
-                         past->now, &now)) {
-            text_add(&names, "%s'%s'", names ? ", " : "",
-                     member_text(entry, "name"));
+            !people_find(past->people, then, past->now, &now)) {
+            char *label = label_of(past, then);
+            text_add(&names, "%s'%s'", names ? ", " : "", label);
+            free(label);
         }
     }
 
@@ -46,15 +66,14 @@ static void review_leavers(const struct earlier_uploads *past,
 static void review_identity(const struct earlier_uploads *past,
                             const struct person *person, size_t index)
 {
-    struct person_at other;
-    enum doubt_kind doubt = people_doubt(
-        past->people, (struct person_at){past->now, index}, &other);
+    struct person_at who = {past->now, index}, other;
+    enum doubt_kind doubt = people_doubt(past->people, who, &other);
     if (doubt == DOUBT_NONE || person->is_team || other.deadline == past->now) {
         return;
     }
 
     const char *submission = person->student ? person->student->name : NULL;
-    const char *name = member_text(people_entry(past->people, other), "name");
+    char *own = label_of(past, who), *name = label_of(past, other);
     const char *deadline =
         member_text(json_array_get(past->deadlines, other.deadline), "name");
     if (doubt == DOUBT_ID_ALONE) {
@@ -62,15 +81,17 @@ static void review_identity(const struct earlier_uploads *past,
             REMARK_UNCLEAR_PERSON, submission,
             "%s counts as %s of %s, who has the same id but another name and "
             "address; if these are two people, correct that id",
-            person->name, name, deadline);
+            own, name, deadline);
     } else {
         remark(REMARK_UNCLEAR_PERSON, submission,
                "%s inherits nothing from %s of %s, because %s; if they are one "
                "person, give them the same id in a teams.csv of both deadlines",
-               person->name, name, deadline,
+               own, name, deadline,
                doubt == DOUBT_NAMESAKES ? "several people have that name"
                                         : "their ids differ");
     }
+    free(name);
+    free(own);
 }
 
 static void review_uploads(const struct earlier_uploads *past,

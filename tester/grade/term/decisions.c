@@ -180,9 +180,20 @@ static bool read_part(const struct reading *r, const char **part)
 
     if (cell_is_blank(cell)) {
         *part = named == deciding->due ? NULL : named->part;
-    } else if (strcasecmp(cell, DECISIONS_ALL) == 0 ||
-               strcasecmp(cell, DECISIONS_TOTAL) == 0) {
+    } else if (strcasecmp(cell, DECISIONS_ALL) == 0) {
         *part = "";
+        ok = !is_filled(&r->table, r->row, "points score") ||
+             table_complain(&r->table, r->row,
+                            "only an extension can cover '" DECISIONS_ALL
+                            "'; write '" DECISIONS_TOTAL "' to correct this "
+                            "deadline alone, or leave the part empty");
+    } else if (strcasecmp(cell, DECISIONS_TOTAL) == 0) {
+        *part = "";
+        ok = !is_filled(&r->table, r->row, "until " HEADINGS_OF_DAYS) ||
+             table_complain(&r->table, r->row,
+                            "only a correction can be of the '" DECISIONS_TOTAL
+                            "'; write '" DECISIONS_ALL "' to extend every "
+                            "deadline of the lab, or leave the part empty");
     } else {
         *part = staff_tables_part(r->tables->rubric, cell);
         ok = *part ||

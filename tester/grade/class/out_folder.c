@@ -479,6 +479,11 @@ const char *out_folder_option(const json_t *command, const char *name)
 
 bool out_folder_has_link(const json_t *command)
 {
+    /* Since 0.10, a table that is called grades.csv is the staff's own. */
+    if (json_object_get(command, "inputs")) {
+        return false;
+    }
+
     const json_t *pair;
     bool has = out_folder_option(command, "--previous") != NULL;
     for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {

@@ -10,6 +10,7 @@
 #include "tester/grade/class/upload_tree.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
+#include "tester/grade/status.h"
 #include "tester/run/intake/submission.h"
 #include "tester/util/text.h"
 
@@ -93,12 +94,21 @@ static bool has_code_of(const struct resubmissions *found,
         return true;
     }
 
+    /* An old batch has no hash of an upload that it could not grade. */
+    bool has_hash = json_object_get(upload, "content") ||
+                    json_object_get(upload, "sources_hash");
+    if (!has_hash && grade_status_of(upload) == GRADE_NOT_GRADED) {
+        return true;
+    }
+
     struct assignment assignment = assignment_of(found->tables->rubric);
     struct submission submission;
     bool has = submission_read(&submission, student->path, &assignment) &&
-               submission.refusal[0] == '\0' &&
-               (member_is(upload, "sources_hash", submission.hash.hex) ||
-                member_is(upload, "sources_hash", submission.first_hash.hex));
+               (submission.refusal[0] != '\0'
+                    ? !has_hash
+                    : member_is(upload, "sources_hash", submission.hash.hex) ||
+                          member_is(upload, "sources_hash",
+                                    submission.first_hash.hex));
     submission_free(&submission);
     return has;
 }
@@ -139,7 +149,7 @@ struct resubmissions resubmissions_find(const struct staff_tables *tables,
                                         const json_t *last)
 {
     const struct roster *roster = tables->roster;
-    struct resubmissions found = {tables, last, json_object()};
+    struct resubmissions found = {tables, last, json_object(), json_array()};
     for (size_t i = 0; i < roster->student_count; i++) {
         json_object_set_new(found.earlier, roster->students[i]->name,
                             json_object());
@@ -156,6 +166,7 @@ struct resubmissions resubmissions_find(const struct staff_tables *tables,
 
 void resubmissions_free(struct resubmissions *found)
 {
+    json_decref(found->typed);
     json_decref(found->earlier);
 }
 
@@ -222,6 +233,19 @@ static bool is_restored(const struct resubmissions *found,
     return upload && latest_time(upload) == latest_time(student->standing);
 }
 
+/* Whoever types a time means the uploads that they name with it, unless a table
+ * gives those another. */
+static bool has_typed_time(const struct resubmissions *found,
+                           const struct student *student)
+{
+    bool has = false;
+    for (size_t i = 0; i < json_array_size(found->typed); i++) {
+        has |= json_integer_value(json_array_get(found->typed, i)) ==
+               latest_time(student->standing);
+    }
+    return has;
+}
+
 /* *old becomes the time of the code that it replaces. */
 static bool lacks_own_time(const struct resubmissions *found,
                            const struct student *student, time_t *old)
@@ -238,7 +262,7 @@ static bool lacks_own_time(const struct resubmissions *found,
         latest_time(student->standing) > *old && has_same_zone(found);
     return json_object_size(earlier) > 0 &&
            !json_object_get(student->facts, "same_as") && !is_later &&
-           !is_restored(found, student);
+           !is_restored(found, student) && !has_typed_time(found, student);
 }
 
 /* A time that was accepted once stays valid if the deadline moves. */

@@ -25,6 +25,7 @@ struct resubmissions {
     const json_t *last; /* that deadline (deadline.h); or NULL */
     json_t *earlier;    /* for each submission, the names of those that its
                            people had then */
+    json_t *typed;      /* a list of the times on the command line itself */
 };
 
 /* Fill in the facts, after the lists of the class and before its times. */

@@ -64,6 +64,16 @@ time_t staff_tables_deadline(const struct rubric *rubric, const json_t *names,
 
 /* ---- Times --------------------------------------------------------------*/
 
+bool staff_tables_are_grades(const char *path)
+{
+    struct table table;
+    struct table_file file = {.path = path, .is_skimmed = true};
+    bool are =
+        table_read(&table, file, "submission") && matching_is_grades(&table);
+    table_free(&table);
+    return are;
+}
+
 bool staff_tables_is_worksheet(const struct table *table)
 {
     return table_column(table, "lastmodifiedsubmission") >= 0;

@@ -34,6 +34,9 @@ struct staff_tables {
 bool staff_tables_read_times(const struct staff_tables *tables,
                              const char *path, const char *part);
 
+/* Is this file the grades.csv of a batch? */
+bool staff_tables_are_grades(const char *path);
+
 /* Is it Moodle's worksheet, which has the times of the uploads? */
 bool staff_tables_is_worksheet(const struct table *table);
 

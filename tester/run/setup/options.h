@@ -134,7 +134,7 @@ struct options {
 
         const char *kept_rubric; /* its tests apply: grade/kept_rubric.h */
         bool names_recalled;     /* from the last batch, rather than typed */
-        bool times_recalled;     /* likewise */
+        int times_recalled;      /* so many of `submitted` are, too */
         bool may_lack_times;     /* as that batch did, before 0.10 */
     } grade;
     struct {

@@ -32,6 +32,7 @@ cat >rubric.json <<'END'
 END
 terms=(--rubric rubric.json --seal key)
 batch=(batch class --out grades "${terms[@]}")
+punctual=(--submitted 'on time')
 
 # ---- Submissions ----
 
@@ -47,8 +48,7 @@ ln -s "$right" class/linked/raft.c
 cp "$root/build/plain/raft.so" class/binary.so
 "$helper" archives "$PWD/class" "$right"
 
-shows 2 '^14 graded, 0 kept from before, 5 not graded' "${batch[@]}"
-has 'deadlines do not apply'
+shows 2 '^14 graded, 0 kept from before, 5 not graded' "${batch[@]}" "${punctual[@]}"
 has '^ignored, as no submission: binary.so$'
 line 'wrong,graded,2.5,6.5,2.5,0,0,0,overt.json: [a-z]'
 line 'broken,does not compile,0,6.5,0,0,0,0,broken.c:1:2: error'
@@ -77,7 +77,8 @@ holds 'and a case' tar -tf $wrong/student/case-overt.json.tar case.json scenario
 thorough || facts_exit
 
 mkdir moved && cp ./*.json moved/ && tar -cJf moved/wrong.tar.xz -C class/wrong .
-shows 1 '^total +2.5 of 6.5' grade --impl moved/wrong.tar.xz --rubric moved/rubric.json --out moved/out -j 3
+shows 1 '^total +2.5 of 6.5' grade --impl moved/wrong.tar.xz --rubric moved/rubric.json \
+    "${punctual[@]}" --out moved/out -j 3
 holds 'the report is the same elsewhere' diff <(timeless $wrong/report.json) <(timeless moved/out/report.json)
 
 jq '.parts[0].tests += [{"test": "TestBackup2B", "seeds": 10000}]' rubric.json >long.json
@@ -110,7 +111,7 @@ shows 2 'is neither a case' appeal class/dots.tar.gz
 
 rm -r class/[!rw]*
 cp "$right" class/wrong/
-shows 0 '^1 graded, 1 kept' "${batch[@]}"
+shows 0 '^1 graded, 1 kept' "${batch[@]}" "${punctual[@]}"
 holds 'old cases are gone' test -z "$(find $wrong -name 'case-*')"
 printf '\357\273\277right,2027-02-02T04:59:00Z\r\n' >times.csv
 shows 2 "no line for 'wrong'" "${batch[@]}" --submitted times.csv

@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
 # group: tools
 # covers: tester/grade/lateness.* tester/grade/standing.* tests/support/term_model.py
-# covers: tester/grade/class/import.* tester/grade/class/inherit.* tester/grade/class/relocation.*
-# covers: tester/grade/class/staff_* tester/grade/class/records.* tester/grade/class/links.*
-# covers: tester/grade/class/term* tester/grade/class/earlier_uploads.*
-# thorough-needs: stored-samples
+# covers: tester/grade/class/inherit.* tester/grade/class/staff_* tester/grade/class/records.*
+# covers: tester/grade/class/term* tester/grade/class/earlier_uploads.* tester/grade/term/decisions.*
 #
-# A batch inherits the term from the batches before it (docs/deadlines.md).
+# What lateness, free days and extensions do to a score, in a term and in a
+# single batch (docs/deadlines.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -26,37 +25,71 @@ END
     sed 's/^    reply->vote_granted = grant;/    reset_election_timer(rf);\n&/' | tee a/{ada,bo}.c >b/ada.c
 echo typo >a/cy.c
 
-# gives <folder> <"score/free days" of each submission> <arguments of batch...>
-gives() {
-    shows 0 '' batch --out "$1" "${@:3}"
-    expect 0 "^$2\$" jq -rs 'map("\(.score)/\(.late_days_left)") | join(" ")' "$1"/reports/*/report.json
+# begin <course> [filter for the rubric]: makes a term, which the next functions are about.
+begin() {
+    course=$1
+    mkdir -p "$course/uploads" && seq 32 >"$course/seal.key"
+    jq "${2:-.}" rubric.json >"$course/raft.json"
+    echo '{"format": "raftlab-course/1", "secret": "known to the staff alone", "labs": {"raft": "raft.json"}}' >"$course/course.json"
 }
-# remarks <folder> <code> <the submissions of each such remark, as JSON>
-remarks() { json_has "$1/.batch.json" "[.finished.remarks[] | select(.code == \"$2\").submissions] == $3"; }
-second=(b 2A 2B --rubric rubric.json)
-third=(b --rubric rubric.json --submitted 2027-02-15T20:00Z)
 
-gives 2A '20/3 20/3 0/3' a 2A --rubric rubric.json --submitted 2027-02-01T20:00Z
+# hand_in <deadline> <time> <source...>
+hand_in() {
+    local folder=$course/uploads/$1
+    mkdir -p "$folder" && cp "${@:3}" "$folder"
+    { echo name,submitted && basename -s .c "${@:3}" | sed "s/\$/,$2/"; } >"$folder/times.csv"
+}
+decide() { printf '%s\n' 'name,deadline,days,late days,part' "$@" >"$course/decisions.csv"; }
+
+# has_scores <folder> <"score/free days" of each submission>
+has_scores() { expect 0 "^$2\$" jq -rs 'map("\(.score)/\(.late_days_left)") | join(" ")' "$1"/reports/*/report.json; }
+
+# term_gives <deadline> <those scores>
+term_gives() { shows 0 '' term "$course" && has_scores "$course/grades/$1" "$2"; }
+
+# gives <folder> <those scores> <arguments of batch...>
+gives() { shows 0 '' batch --out "$1" "${@:3}" && has_scores "$1" "$2"; }
+
+# remarks <deadline> <code> <the submissions of each such remark, as JSON>
+remarks() {
+    json_has "$course/record/scores.json" "[.deadlines[\"$1\"].remarks[] | select(.code == \"$2\").submissions] == $3"
+}
+
+begin staff
+hand_in 2A 2027-02-01T20:00Z a/*.c
+term_gives 2A '20/3 20/3 0/3'
 
 # A repair takes no free days from the part that is due.
-gives 2B '50/0 50/0 30/0' "${second[@]}" --previous 2A --submitted 2027-02-11T20:00Z
+hand_in 2B 2027-02-11T20:00Z b/*.c
+term_gives 2B '50/0 50/0 30/0'
 
-# Two files of extensions both apply, also in a regrade, and the longer extension wins.
-printf '%s\n' name,part,days ada,2B,3 >days.csv
-printf '%s\n' 'name,part,days,late days' ada,2B,1,0 >balance.csv
-gives 2B '50/0 50/0 30/0' --extensions days.csv --extensions balance.csv
-gives 2B '50/0 50/0 30/0'
-gives 2B '50/0 50/0 30/0' --extensions balance.csv
-echo name,part,days >days.csv
-gives 2B '44/0 50/0 30/0' --extensions days.csv
+# The longer of two extensions wins, until it is withdrawn.
+decide ada,2B,3,, ada,2B,1,0,
+term_gives 2B '50/0 50/0 30/0'
+decide ada,2B,1,0,
+term_gives 2B '44/0 50/0 30/0'
+decide
 
 # Punctual students keep their free days, and a repair keeps its points.
-gives 2B '50/3 53/3 39/3' "${second[@]}" --previous 2A --submitted 2027-02-08T20:00Z
+hand_in 2B 2027-02-08T20:00Z b/*.c
+term_gives 2B '50/3 53/3 39/3'
 remarks 2B passed-later '[["bo"], ["cy"]]'
-gives 2C '90/3 93/3 79/3' "${third[@]}" --submitted 2A=2B/grades.csv --submitted 2B=2B/grades.csv
-gives 2C '90/3 93/3 79/3' "${third[@]}" --previous 2B
+hand_in 2C 2027-02-15T20:00Z b/*.c
+term_gives 2C '90/3 93/3 79/3'
 remarks 2C passed-later '[]'
-json_has 2C/reports/bo/report.json '[.parts[].submitted] == ["2027-02-01T20:00:00Z", "2027-02-08T20:00:00Z", null, null]'
+json_has staff/grades/2C/reports/bo/report.json \
+    '[.parts[].submitted] == ["2027-02-01T20:00:00Z", "2027-02-08T20:00:00Z", null, null]'
+
+# In a batch, two files of extensions both apply, also in a regrade.
+mkdir ada && cp b/ada.c ada
+printf '%s\n' name,part,days ada,2B,3 >days.csv
+printf '%s\n' 'name,part,days,late days' ada,2B,1,0 >balance.csv
+gives 2B 50/0 ada 2A 2B --rubric rubric.json --submitted 2027-02-11T20:00Z --submitted 2A=2027-02-01T20:00Z \
+    --extensions days.csv --extensions balance.csv
+gives 2B 50/0
+gives 2B 50/0 --extensions balance.csv
+echo name,part,days >days.csv
+gives 2B 44/0 --extensions days.csv
 
 # Moodle's extension reaches a last part with "needs", but not the tests of an earlier deadline.
 jq '.late_days = 0 | .parts[1].needs = "2A" | del(.parts[2]) |
@@ -72,78 +105,58 @@ tally "$root/tests/support/term_model.py" "$lab" 2 "$(exhaustive && echo 20 || e
 
 # ---- Other commands, and other shapes of a term ----
 
-shows 0 '^confirmed' appeal 2C/reports/cy/student/report.json --batch 2C
-shows 0 '' batch --again 2C --check
-"$lab" grade --impl b/cy.c "${third[@]:1}" --previous 2B --out single >"$out"
-json_has single/report.json '.score == 79'
+shows 0 '^confirmed' appeal staff/grades/2C/reports/cy/student/report.json --course staff
+"$lab" grade --impl b/cy.c --rubric rubric.json --submitted 2027-02-15T20:00Z --submitted 2A=2027-02-01T20:00Z \
+    --submitted 2B=2027-02-12T20:00Z --out single >"$out"
+json_has single/report.json '.score == 97 and .late_days_left == 0'
 
-# 2A brings along a part that is due later, which still gets free days at its own deadline.
-jq '.late_days = 3' needs.json >free.json
-gives early '55/3 55/3 0/3' a 2A --rubric free.json --submitted 2027-02-01T20:00Z
-gives due '55/2 57/2 41/2' b --rubric free.json --previous early --submitted 2027-02-09T20:00Z
-
-# A batch that grades only the new part still counts the days that the old one took, once.
-gives late '30/1' one 2A --rubric rubric.json --submitted 2027-02-03T20:00Z
-gives only '27/0' one 2B --rubric rubric.json --submitted 2027-02-10T20:00Z --previous late
-gives only '27/0' --extensions late/grades.csv
-gives all '97/0' one "${third[@]:1}" --previous only
-
-# Another lab gets only the free days, even if its parts have the same names.
-jq '.parts = [{name: "2A", deadline: "2027-03-01T23:59:00Z", tests: [{test: "TestReElection2A", points: 10}]}]' rubric.json >next.json
-printf '%s\n' name,days bo,1 >all-parts.csv
-gives late '30/2' --extensions all-parts.csv
-gives next '9/0' one --rubric next.json --submitted 2027-03-04T20:00Z --previous late
-
-# Ada and Cy skip the second deadline, so its batch does not know them.
-gives few '53/3' one "${second[@]:1}" --previous 2A --submitted 2027-02-08T20:00Z
-gives back '69/3 93/3 49/3' "${third[@]}" --previous few
-remarks back doubtful-time '[["ada", "cy"]]'
-
-# The staff spend Cy's free days on his repair, and later batches remember that.
-printf '%s\n' name,submitted cy,2027-02-08T20:00Z >cy.csv
-gives 2B '50/3 53/3 48/0' --submitted 2A=cy.csv
-gives 2C '90/3 93/3 88/0'
+# The staff spend Cy's free days on his repair, and later deadlines follow.
+printf '%s\n' name,submitted,2A {ada,bo},2027-02-08T20:00Z, cy,2027-02-08T20:00Z,2027-02-08T20:00Z >staff/uploads/2B/times.csv
+term_gives 2B '50/3 53/3 48/0'
+has_scores staff/grades/2C '90/3 93/3 88/0'
 remarks 2C changed '[["cy"]]'
 
-# ---- Earlier releases ----
+# Moodle's extension does the same in a term.
+begin worksheet "$(<needs.json)"
+hand_in 2A 2027-02-02T20:00Z a/bo.c
+mkdir worksheet/uploads/2B && cp b/bo.c worksheet/uploads/2B && cp moodle.csv worksheet/uploads/2B/times.csv
+term_gives 2B 53/null
 
-# Version 0.7 had Cy's time only in his report.
-cp -R 2B old && jq 'del(.command.keeps_record)' 2B/.batch.json >old/.batch.json
-# It had also spent Bo's free days on his repair.
-jq '.late_days_used = 3' 2B/reports/bo/report.json >old/reports/bo/report.json
-gives 2C '90/3 93/3 88/0' --previous old
-remarks 2C not-carried '[["bo"]]'
+# 2A brings along a part that is due later, which still gets free days at its own deadline.
+begin early "$(<needs.json) | .late_days = 3"
+hand_in 2A 2027-02-01T20:00Z a/*.c
+term_gives 2A '55/3 55/3 0/3'
+hand_in 2B 2027-02-09T20:00Z b/*.c
+term_gives 2B '55/2 57/2 41/2'
 
-# These batches had no times, and so deducted nothing.
-count=0
-for stored in "$root"/build/stored/*/grades; do
-    jq '.deadline = "2027-02-01T23:59:00Z" | .late_penalty = 0.1' "$stored/../rubric.json" >stored.json
-    cp -n "$stored"/../*.json .
-    rm -rf before && cp -R --no-preserve=mode "$stored" before # a later batch may leave its path there
-    shows 0 '' batch b 2A --points classic --rubric stored.json --previous before --submitted 2027-02-03T20:00Z --out after
-    json_has after/reports/ada/report.json '.tests[0] | .verdict == "pass" and .late_share == null'
-    json_has after/reports/cy/report.json '.tests[0].late_share == 0.2'
-    count=$((count + 1))
-done
-counted releases $count "$(find "$root/tests/releases/stored" -name '*.tar.xz' | wc -l)"
+# The days that a part has taken count once.
+begin late
+hand_in 2A 2027-02-03T20:00Z b/bo.c
+term_gives 2A 30/1
+hand_in 2B 2027-02-10T20:00Z b/bo.c
+term_gives 2B 57/0
+hand_in 2C 2027-02-15T20:00Z b/bo.c
+term_gives 2C 97/0
 
-# ---- Mistakes, and folders that move ----
+# Another lab has its own free days, or gets those that are left, but no extension.
+rm -r late/{uploads,record}/2[BC]
+jq '.parts = [{name: "0A", deadline: "2027-03-01T23:59:00Z", tests: [{test: "TestManyThreads0A", points: 10}]}]' \
+    rubric.json >late/next.json
+echo '{"format": "raftlab-course/1", "secret": "known to the staff alone", "labs": {"raft": "raft.json", "0-warmup": "next.json"}}' >late/course.json
+mkdir next && "$root/tests/stages/cut.sh" 0-warmup 0D >next/bo.c
+hand_in 0A 2027-03-04T20:00Z next/bo.c
+decide bo,2A,1,,all
+term_gives 0A 10/0
+has_scores late/grades/2A 30/2
+sed -i 's/"labs"/"carry_late_days": true, &/' late/course.json
+term_gives 0A 9/0
 
-# A copy of the latest grades has no history, so the batch questions its times.
-cp 2B/grades.csv copy.csv
-shows 0 '' batch "${third[@]}" --submitted 2A=copy.csv --submitted 2B=copy.csv --out 2C
-remarks 2C doubtful-time '[["ada", "bo", "cy"]]'
-
-for wrong in nowhere b rubric.json 2C; do
-    shows 2 "^raftlab: --previous $wrong: " batch --again 2C --previous $wrong
-done
-shows 2 '^raftlab: 2B .* --previous 2A: ' batch --again 2A --previous 2B
-holds 'a refused batch leaves the grades' test -s 2A/grades.csv
-
-cd .. && mv term moved && cd moved || exit 2
-gives 2C '90/3 93/3 88/0' "${third[@]}" --previous 2B
-mv 2A first
-shows 2 '^raftlab: 2B .* --previous 2A: ' batch --again 2C
-shows 0 '' batch --again 2B --previous first
-gives 2C '90/3 93/3 88/0'
+# Ada and Cy skip the second deadline.
+begin few
+hand_in 2A 2027-02-01T20:00Z a/*.c
+hand_in 2B 2027-02-08T20:00Z b/bo.c
+hand_in 2C 2027-02-15T20:00Z b/*.c
+term_gives 2C '69/3 93/3 49/3'
+has_scores few/grades/2B 53/3
+remarks 2C doubtful-time '[["ada", "cy"]]'
 facts_end

@@ -33,9 +33,18 @@ shows 0 '' batch a 2A --rubric rubric.json --submitted 2027-02-01T11:00Z --out 2
 rejects "in days.csv, nobody is known as 'bo'" "${second[@]}" --submitted 2027-02-02T11:00Z
 printf '%s\n' name,submitted ada,2027-02-02T11:00Z bo,- >times.csv
 shows 0 '^handed in nothing: bo$' "${second[@]}" --submitted times.csv
-shows 0 '^handed in nothing: bo$' "${second[@]}" --submitted 2027-02-02T11:00Z --previous 2A
-shows 0 '' batch c --rubric rubric.json --submitted 2027-02-03T11:00Z --previous 2B --out 2C
-json_has 2C/reports/bo/report.json '.score == 30'
+
+mkdir -p staff/uploads && cp rubric.json staff && seq 32 >staff/seal.key
+echo '{"format": "raftlab-course/1", "secret": "known to the staff alone", "labs": {"raft": "rubric.json"}}' >staff/course.json
+printf '%s\n' name,deadline,days bo,2B,1 >staff/decisions.csv
+for step in a:2A:01 b:2B:02 c:2C:03; do
+    IFS=: read -r folder deadline day <<<"$step"
+    cp -R "$folder" "staff/uploads/$deadline"
+    printf '%s\n' name,submitted {ada,bo}",2027-02-${day}T11:00Z" >"staff/uploads/$deadline/times.csv"
+done
+sed -i /^bo/d staff/uploads/2B/times.csv
+shows 0 '^bo keeps the score of 2A$' term staff
+json_has staff/grades/2C/reports/bo/report.json '.score == 30'
 
 # ---- A score is checked against its part, even before that part is graded ----
 
@@ -46,6 +55,7 @@ shows 0 'names part 2C' batch --again 2A --corrections early.csv
 
 # ---- Two regrades that wait for the folder keep each other's decisions ----
 
+shows 0 '' batch c --rubric rubric.json --submitted 'on time' --out 2C
 exec 9<2C && flock 9
 for name in ada bo; do
     printf '%s\n' name,points,reason "$name,-1,style" >$name.csv
@@ -77,20 +87,19 @@ stored=$root/build/stored/7d8e9b0/class
 cp -R "$stored" old && cd old && (umask 077 && seq 32 >staff/seal.key) || exit 2
 sed -i "s|\"/course/class|\"$PWD|" 2?/.batch.json
 
-# as_stored <batch>: its scores, names and reasons are those of the release.
-as_stored() {
-    local facts='[.student, .score, .corrections, .late_days_left]'
-    holds "$1 has the stored grades" diff <(jq -c "$facts" "$stored/$1"/reports/*/report.json) \
-        <(jq -c "$facts" "$1"/reports/*/report.json)
-    holds 'and the stored names' grep -q '"Müller, Zoë",101,' "$1/gradebook.csv"
-}
+# The stage batch_defaults compares its scores and reasons with those of the release.
 for _ in first second; do
-    for batch in 2A 2B; do
-        shows 0 '' batch --again $batch
-        as_stored $batch
-    done
+    shows 0 '' batch --again 2A
+    holds 'the names are the stored ones' grep -q '"Müller, Zoë",101,' 2A/gradebook.csv
 done
 holds 'a book that may be an export is kept' cmp "$stored/2A/gradebook.csv" 2A/earlier/gradebook.csv
+
+# Without its link, the second batch is a single one whose export lies in its folder.
+jq 'del(.command.options[] | select(.[0] == "--previous"))' 2B/.batch.json >single.json && mv single.json 2B/.batch.json
+for _ in first second; do
+    shows 0 '' batch --again 2B
+    holds 'the names are the stored ones' grep -q '"Müller, Zoë",101,' 2B/gradebook.csv
+done
 holds 'the export in the folder is kept' cmp "$stored/2B/gradebook.csv" 2B/gradebook-export.csv
 
 printf '%s\n' name,part,points,reason 'Ada Ash,2A,-5,helped by Łukasz' | iconv -f UTF-8 -t CP1250 >polish.csv

@@ -15,6 +15,7 @@ cat >rubric.json <<'END'
 {"title": "Lab 2", "seeds": 1, "deadline": "2027-02-01T23:59:00-05:00", "late_penalty": 0.1,
  "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A", "points": 10}]}]}
 END
+jq 'del(.deadline)' rubric.json >timeless.json
 
 put() { mkdir -p "$(dirname "$1")" && cp raft.c "$1"; }
 say() { mkdir -p "$(dirname "$1")" && printf '%b' "$2" >"$1"; }
@@ -79,20 +80,25 @@ grades 0 '^submission_5,graded,9,.*neat,Zoë Ash,007,[^|]*\|submission_5,graded,
 put github/lab-2-submissions/lab-2-ada-a/raft/raft.c
 say github/lab-2-submissions/lab-2-ada-a/0-warmup/warmup.c '#error another lab'
 say roster.csv 'identifier,github_username,name\nA1,ada-a,Ada Ash\nB2,bo,Bo Birch\n'
-grades 0 '^lab-2-ada-a,graded,10,.*,Ada Ash,ada-a,,,,[^|]*\|Bo Birch,missing,,10,' github --class roster.csv
+rubric=timeless.json grades 0 '^lab-2-ada-a,graded,10,.*,Ada Ash,ada-a,,,,[^|]*\|Bo Birch,missing,,10,' \
+    github --class roster.csv
 
 put canvas/LATE_anon_Xy12z_9001_raft.c
 say canvas/cedarcy_103_text.html '<p>See my repository'
 say canvas/Thumbs.db ''
-grades 2 '^anon_Xy12z,graded,10,.*\|cedarcy_103,refused,,10,.*no .c file' canvas
+shows 2 "the time of 'anon_Xy12z'" batch canvas --rubric rubric.json --out canvas.out
+shows 2 'Canvas marks this work as late' batch canvas --rubric rubric.json --check
+say late.csv 'name,submitted\nanon_Xy12z,2027-02-02T12:00Z\n'
+grades 2 '^anon_Xy12z,graded,9,.*\|cedarcy_103,refused,,10,.*no .c file' canvas --submitted late.csv
 has '^ignored, as no submission: Thumbs.db$'
-expect 0 '^<tr data-code=no-time><td><a href="reports/anon%5FXy12z/' cat canvas.out/index.html
+expect 0 '<td><a href="reports/cedarcy%5F103/' cat canvas.out/index.html
 
 # The team's number is also that of a participant who is in no team.
 put 'moodle/Team A_7_assignsubmission_file_raft.c'
 say sheet.csv 'Identifier;Full name;Group;Grade;Maximum Grade\nParticipant 5;Ada Ash;Team A;;2,50
 Participant 6;Bo Birch;Team A;;2,50\nParticipant 7;Cy Cedar;Team B;1,00;2,50\n'
-grades 0 '^Team A_7,graded,10,.*"Ada Ash; Bo Birch","5; 6",,,,[^|]*\|Cy Cedar,missing,' moodle --gradebook sheet.csv
+rubric=timeless.json grades 0 '^Team A_7,graded,10,.*"Ada Ash; Bo Birch","5; 6",,,,[^|]*\|Cy Cedar,missing,' \
+    moodle --gradebook sheet.csv
 holds 'the file has only the new scores' diff <(tr -d '\r' <moodle.out/gradebook.csv) \
     <(printf '%s\n' 'Identifier;Full name;Grade' 'Participant 5;Ada Ash;2,5' 'Participant 6;Bo Birch;2,5')
 holds 'each member gets the feedback' diff <(unzip -Z1 moodle.out/feedback.zip | grep txt) \
@@ -111,13 +117,13 @@ grades 0 '^Cy Cedar_3,graded,7,[^|]*\|Red-Ada Ash_1,graded,9,.*"Ada Ash; Bo Birc
     older --gradebook sheet.csv --submitted sheet.csv --zone UTC
 has '^for the staff: Cy Cedar_3 lost points, and may have meant raft_final.c'
 say sheet.csv 'ID,Vollständiger Name,Bewertung\nTeilnehmer/in3,Cy Cedar,\n'
-grades 0 '^Cy Cedar_3,graded,10,' older --gradebook sheet.csv --column Bewertung
+rubric=timeless.json grades 0 '^Cy Cedar_3,graded,10,' older --gradebook sheet.csv --column Bewertung
 expect 0 '^Teilnehmer/in3,10' cat older.out/gradebook.csv
 
 # Namesakes, of whom only one has handed in.
 put 'twins/Ada Ash_2_assignsubmission_file_/raft.c'
 say sheet.csv 'Identifier,Full name,Grade\nParticipant 1,Ada Ash,\nParticipant 2,Ada Ash,\n'
-grades 0 '^Ada Ash_2,graded,10,.*\|Ada Ash,missing,' twins --gradebook sheet.csv
+rubric=timeless.json grades 0 '^Ada Ash_2,graded,10,.*\|Ada Ash,missing,' twins --gradebook sheet.csv
 holds 'the number decides' diff <(tr -d '\r' <twins.out/gradebook.csv) <(sed '2d; $s/$/10/' sheet.csv)
 say fix.csv 'name,points,reason\nAda Ash,1,neat\n'
 shows 2 "fix.csv:2: 'Ada Ash' fits several people" batch twins --gradebook sheet.csv \
@@ -131,23 +137,33 @@ shows 2 "in days.csv, nobody is known as 'Ada Ash'" batch twins --extensions day
 grades 0 '^Ada Ash_2,graded,9,' twins --extensions days.csv --submitted 2027-02-03T12:00Z --class sheet.csv
 say list.csv 'name,id\nAda Ash,71\nBo Birch,72\n'
 put 'twins/Bo Birch_3_assignsubmission_file_/raft.c'
-grades 0 '^Ada Ash_2,graded,10,[^|]*\|Bo Birch_3,graded,[^|]*$' twins --class list.csv
+rubric=timeless.json grades 0 '^Ada Ash_2,graded,10,[^|]*\|Bo Birch_3,graded,[^|]*$' twins --class list.csv
 has "the ids in list.csv are not the download's"
 
-# Gradescope numbers each upload anew, so an earlier grades.csv must find a team's members.
+# term_gives <deadline> <pattern for its CSV in one line>
+term_gives() {
+    shows 0 '' term staff
+    expect 0 "$2" paste -sd '|' <(tail -n +2 "staff/grades/$1/grades.csv")
+}
+mkdir -p staff/uploads && seq 32 >staff/seal.key
+echo '{"format": "raftlab-course/1", "secret": "known to the staff alone", "labs": {"raft": "two.json"}}' >staff/course.json
+jq '.parts += [{name: "2B", deadline: "2027-02-04T23:59:00-05:00", tests: [{test: "TestReElection2A", points: 10}]}]' \
+    rubric.json >staff/two.json
+
+# Gradescope numbers each upload anew, so a term must find a team's members.
 cp -r gradescope/assignment_7_export later && mv later/submission_{5,6} && \
     sed -i 's/^submission_5/submission_6/; /:sid:/d' later/*.yml
-grades 0 '^submission_5,graded,8,.*Ash; Bo' gradescope/assignment_7_export
-grades 0 '^submission_6,graded,8,' later --submitted 2027-03-01T00:00Z \
-    --submitted 2A=gradescope/assignment_7_export.out/grades.csv
+cp -r gradescope.zip later staff/uploads && mkdir staff/uploads/2A
+mv staff/uploads/gradescope.zip staff/uploads/2A && mv staff/uploads/{later,2B}
+sed -i 's/2027-02-03 18:04/2027-02-05 18:04/' staff/uploads/2B/*.yml
+term_gives 2B '^submission_6,graded,17,20,8,9,'
 
-# Canvas's "on time" is about the last deadline. A file of version 0.2 names no tests.
-jq '.parts += [{name: "2B", deadline: "2027-02-04T23:59:00-05:00", tests: [{test: "TestReElection2A", points: 10}]}]' \
-    rubric.json >two.json
+# Canvas's "on time" is about the deadline of its download.
+rm -r staff/{uploads/*,record,grades}
 put second/ada_1_11_raft.c && put second/bo_2_12_raft.c && put second/cy_3_13_raft.c
-say first.csv 'submission,status,score,max_score,2A,not_applicable,not_judged,note,name,id,submitted,late_days_left
-ada_1,graded,10,10,10,0,0,,ada,1,on time,\nbo_2,does not load,0,10,0,0,0,,bo,2,on time,\n'
-rubric=two.json grades 0 '^ada_1,graded,20,.*\|bo_2,graded,17,.*\|cy_3,graded,17,' second --submitted 2A=first.csv
+cp -r second staff/uploads/2B
+put staff/uploads/2A/ada_1_1_raft.c && say staff/uploads/2A/bo_2_2_raft.c '#error'
+term_gives 2B '^ada_1,graded,20,.*\|bo_2,graded,17,.*\|cy_3,graded,17,'
 
 download=ds-lab2_submissions_2027_02_05_T_09_00_00
 put $download/ds-lab2-ada-a/raft.c
@@ -212,7 +228,7 @@ shows 0 '100 % of canvas/ashada_101, raft-1.c' similar canvas
 put plain/zoë/raft.c
 say plain/times.csv ''
 say plain/.hidden/raft.c ''
-grades 0 '^zoë,graded,10,[^|]*$' plain
+rubric=timeless.json grades 0 '^zoë,graded,10,[^|]*$' plain
 has '^ignored, as no submission: .hidden, times.csv$'
 export CC=none # from here on, nothing may be compiled again
 while IFS= read -r text; do
@@ -294,11 +310,11 @@ rubric=autumn.json grades 0 '^zoë,graded,9,' "${autumn[@]}" --zone -05:00
 
 mv plain/zo* gone && put plain/bo.c
 unset CC
-grades 0 '^bo,graded,10,[^|]*$' plain
+rubric=timeless.json grades 0 '^bo,graded,10,[^|]*$' plain
 holds 'the report of a removed submission is set aside' test ! -e plain.out/reports/zoë
 mv gone plain/zoë
-CC=none grades 0 '\|zoë,graded,10,' plain
-jq '.parts[0].tests += [{test: "TestReElection2A", points: 1}]' rubric.json >more.json
+CC=none rubric=timeless.json grades 0 '\|zoë,graded,10,' plain
+jq '.parts[0].tests += [{test: "TestReElection2A", points: 1}]' timeless.json >more.json
 cp plain.out/reports/bo/report.json before.json
 shows 0 '^bo is graded again: the rubric' batch plain --rubric more.json --out plain.out
 holds 'the first test did not' is_true_of_list '.[0].tests[0] == .[1].tests[0] and .[1].score == 11' \

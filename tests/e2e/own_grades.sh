@@ -92,10 +92,10 @@ done <<'T'
 70 .unsafe, .unsafe_runs
 T
 
-# A later batch of another lab needs another program than this lab's.
-shows 0 '^2 graded' batch class peers --course c --lab paxos --seeds 1 --previous capped --out next
+# A regrade finds the program of this lab.
 printf '%s\n' name,points,reason one,-1,style >style.csv
-shows 0 '^0 graded, 2 kept' batch --again capped --corrections style.csv --later
+shows 0 '^0 graded, 1 kept' batch --again capped --corrections style.csv
+json_has $report '.score == 69'
 
 mkdir canvas && cp "$cases/unsafe/abd.c" canvas/one_101_901_abd.c
 batch=(batch canvas "${course[@]}" --out sent)

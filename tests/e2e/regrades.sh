@@ -65,7 +65,9 @@ shows 0 "TestRPCBytes2B.* --rubric $kept\$" batch --again grades --course staff 
 shows 0 '^ada is graded again: .*TestRPCBytes2B' batch --again grades --course staff
 scores grades 51.5
 remarks grades newer-tests "length == 1 and (.[0].text | endswith(\"$kept\"))"
-shows 1 " --rubric $kept\$" "${appeal[@]}"
+shows 0 '^confirmed$' "${appeal[@]}"
+has "$kept"
+shows 1 " --rubric $kept\$" "${appeal[@]}" --course staff
 shows 0 '^confirmed$' "${appeal[@]}" --rubric "$kept"
 has '^seal: valid$'
 shows 2 ' with --batch$' appeal published.json --impl class/ada.c --rubric "$kept"
@@ -102,7 +104,7 @@ remarks grades unprotected 'length == 2'
 cp "$root/tests/data/course/hidden/behind.json" staff/hidden
 edit '.labs.raft.parts.ours = {needs: "2A", points: 1, visibility: "hidden", tests: [{scenario: "hidden/behind.json"}]}'
 printf '%s\n' name,part,days ada,2B,1 >extensions.csv
-shows 0 '' batch class 2A --course staff --extensions extensions.csv --seed 2 --out part
+shows 0 '' batch class 2A --course staff --extensions extensions.csv --seed 2 --submitted 'on time' --out part
 json_has part/reports/ada/report.json '[.tests[].label] == ["TestInitialElection2A", "hidden test 3"]'
 cd .. && mv term moved && cd moved || exit 2
 shows 0 '^confirmed$' appeal part/reports/ada/student/report.json --batch part --rubric part/rubrics/*.json
@@ -115,7 +117,7 @@ cp course.json staff
 # A rubric that is gone is missed only if it had a secret.
 for row in '0 {}' '2 {"secret":"known to the staff alone"}'; do
     jq ". + ${row#* }" elsewhere.json >gone.json
-    shows 0 '' batch class --rubric gone.json --out "orphan${row%% *}"
+    shows 0 '' batch class --rubric gone.json --submitted 'on time' --out "orphan${row%% *}"
     rm gone.json
     shows "${row%% *}" '' batch --again "orphan${row%% *}" --rubric "orphan${row%% *}"/rubrics/*.json
 done
@@ -162,15 +164,16 @@ done
 # ---- Changes are listed against the last batch that finished ------------------------------
 
 cp -R class three && cp "$whole" three/bo.c && cp "$whole" three/cy.c
-shows 0 '' batch three --course staff --out stopped
+shows 0 '' batch three --course staff --submitted 'on time' --out stopped
 "$root/tests/stages/cut.sh" raft 2A | tee three/{ada,bo}.c >three/cy.c
 cp -R stopped full && cp -R stopped faulty
+new_code=(batch three --submitted 'on time' --again)
 
 # Without its report, the second folder stays in place, so the batch waits for this lock.
 rm stopped/reports/bo/report.json
 exec {lock}<stopped/reports/bo && flock $lock
 : >"$out"
-"$lab" batch --again stopped -j 1 >"$out" 2>&1 {lock}<&- &
+"$lab" "${new_code[@]}" stopped -j 1 >"$out" 2>&1 {lock}<&- &
 eventually shown_or_ended ' 1/3 ' $!
 kill $! && exec {lock}<&- && wait $!
 holds 'the regrade has stopped halfway' test $? = 130 -a ! -e stopped/grades.csv
@@ -184,19 +187,19 @@ remarks stopped changed 'length == 0'
 
 # As on a full disk, the reports are written, but the files for the class are not.
 rm full/feedback.zip && mkdir full/feedback.zip
-shows 2 'cannot write' batch --again full
+shows 2 'cannot write' "${new_code[@]}" full
 rmdir full/feedback.zip
 shows 0 '' batch --again full
 remarks full changed 'map(.submissions[]) == ["ada", "bo", "cy"]'
 
 # The batch finishes, but the machine could grade nobody. One student then withdraws.
-CC=none shows 2 '' batch --again faulty
+CC=none shows 2 '' "${new_code[@]}" faulty
 mv three/cy.c .
-shows 0 '' batch --again faulty
+shows 0 '' batch three --again faulty
 remarks faulty changed 'map(.text | [scan("[0-9]+")]) == [["50", "20"], ["50", "20"]]'
 remarks faulty removed 'length == 1'
 mv cy.c three
-shows 0 '' batch --again faulty
+shows 0 '' batch three --again faulty
 remarks faulty changed 'map(.submissions[]) == ["cy"]'
 
 # A folder of 0.6 has no results, so they come from its reports.

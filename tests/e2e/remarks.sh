@@ -25,7 +25,12 @@ cp "$root/course/labs/0-warmup/stages/warmup.c" class/warm
 { cat class/two/raft.c && echo '#error <script>'; } >class/broken/raft.c
 touch class/empty/notes.txt
 printf '%s\n' name,score,points,reason 'empty,50,,handed in by mail' 'empty,,10,a bonus' >corrections.csv
-shows 0 '' batch class --rubric rubric.json --corrections corrections.csv --out grades
+shows 0 '' batch class --rubric rubric.json --corrections corrections.csv --submitted 'on time' --out grades
+
+# Only a batch from before 0.10 may lack times, which gives a remark about everybody.
+jq '.command |= del(.inputs, (.options[] | select(.[0] == "--submitted")))' grades/.batch.json >old.json
+mv old.json grades/.batch.json
+shows 0 '' batch --again grades
 cp "$out" terminal
 
 # remarked <submission> <code...>: these are its remarks, and all three places have each.
@@ -46,81 +51,47 @@ has_no '.{61}'
 
 # If the machine cannot compile, nobody gets a score or the blame.
 rm -r class/empty
-CC=none shows 2 '' batch class --rubric rubric.json --out none
+CC=none shows 2 '' batch class --rubric rubric.json --submitted 'on time' --out none
 cp "$out" terminal
-holds 'a fault of the machine is the only remark' "$root/tests/support/remarks.py" none terminal broken no-times no-score
+holds 'a fault of the machine is the only remark' "$root/tests/support/remarks.py" none terminal broken no-score
 expect 0 '^5$' grep -c '^[^,]*,not graded,,' none/grades.csv
 CC=none shows 2 '^0 ready, 0 with errors in their code, 5 ' batch class --rubric rubric.json --check
 
 # ---- A term with two deadlines ----------------------------------------------------------
 
-mkdir -p term/class && cd term || exit 2
-jq '.late_penalty = 0.1 | .parts[1].deadline = "2027-02-15T23:59:00Z"' ../rubric.json >rubric.json
-tee class/{ada,bob}.c <"$root/tests/plugins/compact/raft.c" >class/cy.c
-printf '%s\n' name,submitted {ada,bob}',on time' cy,2027-02-02T12:00Z >first.csv
-printf '%s\n' name,submitted {ada,bob,cy}',2027-02-15T12:00Z' >second.csv
-printf '%s\n' name,part,days cy,2A,2 ada,2B,1 >extensions.csv
-printf '%s\n' name,points,reason bob,-1,style >corrections.csv
-shows 0 '' batch class 2A --rubric rubric.json --submitted first.csv --out 'lab 2A' \
-    --extensions extensions.csv --corrections corrections.csv
-second=(batch class --rubric rubric.json --submitted second.csv --submitted '2A=lab 2A/grades.csv')
+mkdir -p term/{class,staff/uploads/2{A,B}} && cd term || exit 2
+jq '.late_penalty = 0.1 | .parts[1].deadline = "2027-02-15T23:59:00Z"' ../rubric.json | tee staff/raft.json >rubric.json
+echo '{"format": "raftlab-course/1", "secret": "known to the staff alone", "labs": {"raft": "raft.json"}}' >staff/course.json
+seq 32 >staff/seal.key
+tee {class,staff/uploads/2A}/{ada,bob,cy}.c staff/uploads/2B/{ada,cy,dee}.c <"$root/tests/plugins/compact/raft.c" >/dev/null
+printf '%s\n' name,submitted {ada,bob}',on time' cy,2027-02-02T12:00Z | tee first.csv >staff/uploads/2A/times.csv
+printf '%s\n' name,submitted {ada,cy,dee}',2027-02-15T12:00Z' >staff/uploads/2B/times.csv
+printf '%s\n' name,deadline,days,points,reason cy,2A,2,, bob,2A,,-1,style >staff/decisions.csv
 
-# not_carried <folder> <the submissions with that remark, as JSON>
-not_carried() { json_has "$1/.batch.json" "[.finished.remarks[] | select(.code == \"not-carried\").submissions] == $2"; }
-
-# Cy's extension carries over. Bob's correction does not, and the staff are told.
-shows 0 '' "${second[@]}" --out grades
+# Cy's extension holds, Bob keeps his corrected points, and the staff are told that Dee is new.
+shows 0 '^bob keeps the score of 2A$' term staff
 cp "$out" terminal
-json_has grades/.batch.json '[.finished.submissions[].score] == [50, 50, 50]'
-not_carried grades '[["bob"]]'
-remarked bob not-carried
-expect 0 '^bob,.*--corrections' cat grades/grades.csv
+expect 0 '^50 50 30 19$' xargs -a <(tail -n +2 staff/grades/2B/grades.csv | cut -d , -f 3)
+holds 'a term shows its remarks in all three places' \
+    "$root/tests/support/remarks.py" staff/grades/2B terminal dee doubtful-time
 
-# A third batch still names that correction, and also Cy, who has points but no upload.
-mkdir without-cy && cp class/{ada,bob}.c without-cy
-printf '%s\n' name ada bob cy never >all.csv
-shows 0 '' batch without-cy --rubric rubric.json --submitted 2027-02-15T13:00Z --class all.csv --previous grades --out third
-has 'bob: a correction in the batch lab 2A .*: style$'
-has 'cy passed tests in grades, but has no upload here'
-has_no 'never passed'
-
-printf '%s\n' name,days cy,1 >shorter.csv
-printf '%s\n' name,points,reason bob,1,appeal >other.csv
-shows 0 '' batch --again grades --extensions shorter.csv --corrections other.csv
-not_carried grades '[["bob"]]'
-printf '%s\n' name,points,reason bob,-2,style >scaled.csv
-shows 0 '' batch --again grades --extensions extensions.csv --corrections scaled.csv
-not_carried grades '[]'
-
-# A quoted name stays on one line, wherever that line would end.
-for columns in 20 60 70 80; do
-    COLUMNS=$columns shows 0 "'2A=lab 2A/grades.csv'" batch --again grades
-done
-
-# Up to 0.6, a batch recorded only the option.
-cp -R 'lab 2A' old && jq 'del(.finished, .command.keeps_record)' 'lab 2A/.batch.json' >old/.batch.json
-shows 0 '' "${second[@]::6}" --submitted 2A=old/grades.csv --out after-old
-not_carried after-old '[[], ["bob"]]'
-
-# Dee had handed in nothing, so no report shows what she was granted.
-mkdir with-dee && cp class/ada.c with-dee/dee.c
-printf '%s\n' name {ada,bob,cy,dee} >list.csv
-echo dee,2A,20 >>extensions.csv
-printf '%s\n' name,score,reason dee,20,illness >excused.csv
-shows 0 '' batch --again 'lab 2A' --out listed --class list.csv --corrections excused.csv
-shows 0 '' batch with-dee --rubric rubric.json --submitted 2027-02-15T12:00Z --submitted 2A=listed/grades.csv --out late
-not_carried late '[["dee"]]'
-json_has late/reports/dee/report.json '.score == 50'
-sed -i '$d' extensions.csv
+# ---- A batch with the times of two deadlines --------------------------------------------
 
 # Eve is new. The advice on her time must leave the times of the others in place.
 "$root/tests/stages/cut.sh" raft 2A >class/eve.c
-echo eve,2027-02-15T12:00Z >>second.csv
-shows 0 '' batch --again grades
+printf '%s\n' name,submitted {ada,bob,cy,eve}',2027-02-15T12:00Z' >second.csv
+mv first.csv 'lab 2A.csv'
+shows 0 '' batch class --rubric rubric.json --submitted second.csv --submitted '2A=lab 2A.csv' --out grades
+
+# A quoted name stays on one line, wherever that line would end.
+for columns in 20 60 70 80; do
+    COLUMNS=$columns shows 0 "'2A=lab 2A.csv'" batch --again grades
+done
+
 printf '%s\n' name,submitted eve,2027-02-02T12:00Z >FILE
 advice=$(jq -r '.finished.remarks[] | select(.code == "doubtful-time").text | match("--submitted .*").string' grades/.batch.json)
 holds 'the advice can be followed' xargs -a <(echo "$advice") "$lab" batch --again grades
-json_has grades/.batch.json '[.finished.submissions[].score] == [50, 49, 50, 18]'
+json_has grades/.batch.json '[.finished.submissions[].score] == [50, 50, 48, 18]'
 
 # She loses 2 points for being late with 2A, and 30 for failing 2B.
 expect 0 '^eve,.*,"?TestBasicAgree2B: ' cat grades/grades.csv

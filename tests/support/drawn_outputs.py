@@ -69,7 +69,7 @@ UNNAMED = [
 ]
 
 # Any other option whose value is a file counts as an output, and needs a row above.
-READ = {"--impl", "--lines-impl", "--race-impl", "--course", "--rubric", "--rubrics", "--branch", "--previous",
+READ = {"--impl", "--lines-impl", "--race-impl", "--course", "--rubric", "--rubrics", "--branch",
         "--extensions", "--corrections", "--seal", "--other", "--again", "--class", "--gradebook", "--batch",
         "--base", "--known", "--patch", "--submitted"}
 NO_FILES = re.compile(r"[NKS]|A,B,\.\.\.|FORMAT|HEX|HOW|KINDS|LAB|LIST|MIB|NAMES?|ORDER|POLICY|STEPS|TIME|TOPICS|VALUE"

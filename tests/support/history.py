@@ -90,6 +90,7 @@ class Course:
         self.times = dict.fromkeys(NAMES, 1)
         self.corrections = {}
         self.days = {}
+        self.tags = {}
         for name, code in zip(NAMES, [RIGHT, CRASHES, SLOW]):
             upload(name, {"raft.c": code})
 
@@ -100,7 +101,7 @@ class Course:
         upload(self.pick("ada", "bo"), self.pick(*UPLOADS))
 
     def step_correction(self):
-        self.corrections[self.pick(*NAMES)] = self.pick("-1,,", ",5,", ",,budget")
+        self.corrections[self.pick(*NAMES)] = self.pick("-1,,", ",5,", ",,budget@")
 
     def step_time(self):
         self.pick(self.times, self.days)[self.pick(*NAMES)] = self.pick(1, 2, 4)
@@ -118,15 +119,22 @@ class Course:
             tests = self.random.sample(names, len(names) - self.pick(0, 0, 1))
             self.rows[part] = [rows.get(test, {"test": test, "points": 2}) for test in tests]
 
+    def confirm_uploads(self, program):
+        """New code gets its time and its acceptance only by its tag, which a preview names."""
+        Path("early.csv").write_text("".join(f"{name},2027-01-01T12:00Z\n" for name in NAMES))
+        preview = start(program, "old", ["--check", "--submitted=early.csv"])
+        self.tags.update(re.findall(r"^    (\w+),.*( for \w+)$", preview.communicate()[0], re.MULTILINE))
+
     def write(self):
-        """Returns the options for the records."""
+        """Returns the options for the records. In a row, @ stands for the tag of the upload, if it needs one."""
         Path("rubric.json").write_text(json.dumps({**self.top, "parts": [
             {"name": "A", "tests": self.rows["A"]}, {"name": "B", "needs": "A", "tests": self.rows["B"]}]}))
-        tables = {"submitted": ("name,time", "{},2027-02-0{}T12:00Z", self.times),
+        tables = {"submitted": ("name,time", "{},2027-02-0{}T12:00Z@", self.times),
                   "extensions": ("name,days", "{},{}", self.days),
                   "corrections": ("name,points,score,accept,reason", "{},{},as agreed", self.corrections)}
         for option, (headings, form, cells) in tables.items():
-            rows = [form.format(name, cell) for name, cell in cells.items() if Path("class", name).exists()]
+            rows = [form.format(name, cell).replace("@", self.tags.get(name, ""))
+                    for name, cell in cells.items() if Path("class", name).exists()]
             Path(f"{option}.csv").write_text("\n".join([headings, *rows]))
         return [f"--{option}={option}.csv" for option in tables]
 
@@ -154,6 +162,8 @@ def steps(program, seed):
     finish(start(program, "old", course.write()))
     for kind in course.random.sample(kinds, len(kinds)):
         getattr(course, kind)()
+        if kind == "step_upload":
+            course.confirm_uploads(program)
         batch = start(program, "old", course.write())
         if course.pick(False, False, True):
             time.sleep(course.random.uniform(0, 0.3))

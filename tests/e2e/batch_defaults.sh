@@ -58,6 +58,7 @@ stops_until_named() {
     stops "^raftlab: $1 has changed since out " --again out
     mapfile -t words < <(sed -n 's/.*: raftlab batch //p' "$out" | xargs printf '%s\n')
     scores "$2" "${words[@]}"
+    has_no '^not taken'
     scores "$2" --again out
 }
 
@@ -189,6 +190,7 @@ a_typed_time_is_about_the_uploads_that_are_named_with_it() {
 
     cp "$right" in/ada.c
     stops '^    ada,on time for ' in --again out
+    stops '^    ada,on time for ' in --again out --check
     scores 14 in --again out --submitted 'on time'
 }
 
@@ -200,6 +202,7 @@ a_time_for_everybody_confirms_no_other_time() {
 
     cp "$right" in/ada.c
     stops '^    ada,.* for ' in "${punctual[@]}" --submitted late.csv
+    stops '^    ada,.* for ' in "${punctual[@]}" --submitted late.csv --check
 }
 
 a_recalled_time_confirms_nothing_beside_a_new_table() {
@@ -322,6 +325,20 @@ a_folder_keeps_the_grades_of_its_lab() {
     stops '^raftlab: out has the grades of another lab' warm --again out --lab 0-warmup
 }
 
+a_batch_leaves_the_folders_of_a_term_alone() {
+    thorough || return
+    mkdir -p staff/uploads/2A && tee in/bo.c <"$wrong" >staff/uploads/2A/ada_1_1_raft.c
+    shows 0 '^1 graded' term staff
+    cp -R staff before
+
+    for folder in staff/{grades,record}/2A; do
+        rejects ': raftlab term .*staff$' batch --again "$folder"
+        rejects ': raftlab term .*staff$' batch in --course staff --submitted 'on time' --out "$folder"
+    done
+    holds 'the term is as it was' diff -r before staff
+    shows 0 '^1 graded' batch in --course staff --submitted 'on time' --out staff/grades/other
+}
+
 an_appeal_uses_the_rubric_that_gave_the_grade() {
     thorough || return
     cp "$right" in/ada.c
@@ -379,10 +396,11 @@ a_stored_batch_gives_no_old_time_to_new_code() {
     thorough || return
     local release
     for release in f1c6599 7d8e9b0; do
-        cd "$(mktemp -d -p "$case_folder")" && stored $release term && mv 2A out
+        cd "$(mktemp -d -p "$case_folder")" && stored $release term
         echo 'int other;' >>uploads/bob/raft.c
-        stops '^    bob,2027-02-04T09:00:00Z for ' --again out
+        shows 2 '^    bob,2027-02-04T09:00:00Z for ' batch --again 2A
         has_no '^    ada,'
+        holds 'the folder is as it was' diff -r "$sample/2A" 2A
     done
 }
 
@@ -420,6 +438,7 @@ each_kind_of_link_names_the_step_to_take() {
     rejects "$advice" batch in --course staff --out next --previous out
     rejects "$advice" batch in --course staff --out next --previous=out
     rejects "$advice" batch --again out --later
+    rejects '--help lists all$' test --previous out
     rejects "$advice" grade --impl in/ada.c --course staff --previous out
     rejects "$advice" appeal out/reports/ada/report.json --previous out
     for link in --submitted={2A=,}out/grades.csv --submitted=2A=copy.csv --extensions=out/grades.csv; do

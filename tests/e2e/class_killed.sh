@@ -30,6 +30,6 @@ done
 cmp whole/grades.csv killed/grades.csv >"$out"
 fact "the CSV is the same after $kills kills" $?
 # Each folder records its own path, by which a regrade notices a move.
-diff -r -I '^ *"out": ' -x report.json -x result.json -x spent.json -x log.txt whole killed >"$out"
+diff -r -I '^ *"out": ' -x report.json -x .summary.json -x result.json -x spent.json -x log.txt whole killed >"$out"
 fact 'and so are all files without times' $?
 facts_end

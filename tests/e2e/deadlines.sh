@@ -64,9 +64,9 @@ hand_in 2B 2027-02-11T20:00Z b/*.c
 term_gives 2B '50/0 50/0 30/0'
 
 # The longer of two extensions wins, until it is withdrawn.
-decide ada,2B,3,, ada,2B,1,0,
+decide ada,2B,3,, ada,2B,1,0,all
 term_gives 2B '50/0 50/0 30/0'
-decide ada,2B,1,0,
+decide ada,2B,1,0,all
 term_gives 2B '44/0 50/0 30/0'
 decide
 

@@ -198,7 +198,7 @@ expect 0 '^Ada,1.0,A,50' cat second.out/gradebook.csv
 # Names in code page 437, and two entries of one name.
 put 'dos/M#ller/raft.c' && say 'dos/M+ller/raft.c' 'no C' && say 'dos/M+ller/raft.C' 'nor this'
 (cd dos && zip -qrD - .) | LC_ALL=C sed 's/M#ller/M\x81ller/g; s/M+ller/M\x94ller/g; s/raft\.C/raft.c/g' >dos.zip
-grades 0 '^Möller,does not compile,0,.*\|Müller,graded,10,' dos.zip
+rubric=timeless.json grades 0 '^Möller,does not compile,0,.*\|Müller,graded,10,' dos.zip
 has 'different files named Möller/raft.c; the later one counts as Möller/raft \(2\).c'
 
 # ---- Files that the batch did not write ----
@@ -208,6 +208,7 @@ for name in gradebook.csv grades.csv index.html reports/week1 rubrics/raft.json;
     shows 2 "holds ${name%/*}, which no batch has written" batch later --rubric rubric.json --out own
     holds "$name stays" test "$(find own -type f -exec cat {} +)" = mine
 done
+grades 0 '^submission_6,' later
 say later.out/gradebook.csv 'name,Grade\nBo Birch,\n'
 grades 0 '^submission_6,' later
 shows 2 'holds gradebook.csv, which' batch later --rubric rubric.json --out later.out --gradebook sheet.csv

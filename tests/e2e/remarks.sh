@@ -73,7 +73,7 @@ shows 0 '^bob keeps the score of 2A$' term staff
 cp "$out" terminal
 expect 0 '^50 50 30 19$' xargs -a <(tail -n +2 staff/grades/2B/grades.csv | cut -d , -f 3)
 holds 'a term shows its remarks in all three places' \
-    "$root/tests/support/remarks.py" staff/grades/2B terminal dee doubtful-time
+    "$root/tests/support/remarks.py" staff/grades/2B terminal dee doubtful-time passed-later
 
 # ---- A batch with the times of two deadlines --------------------------------------------
 

@@ -510,7 +510,7 @@ a_kept_summary_hides_no_change() {
 
     # Neither the size nor the date of the file tells of this edit.
     sed 's/raft_make(/raft_mend(/' "$right" >in/ada/raft.c && touch -r "$right" in/ada/raft.c
-    scores 0 in --again out --submitted 'on time'
+    scores 0 in --again out --submitted '2027-02-06 10:00'
 }
 
 a_kept_summary_hides_no_change_in_any_layout() {

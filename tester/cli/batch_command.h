@@ -7,6 +7,7 @@
 #include <jansson.h>
 
 #include "tester/cli/cmd.h"
+#include "tester/grade/class/roster.h"
 
 /* Add what the last batch in the folder options->grade.batch had, unless the
  * command line says otherwise. Call one of these, once; the options then borrow
@@ -40,5 +41,9 @@ void batch_command_print(void);
 /* The command line of this batch with those options, for out_folder_claim().
  * The caller owns it. */
 json_t *batch_command_now(const struct options *options);
+
+/* Before 0.10, a batch kept no hash of its download, so a change shows only
+ * once the class has been read. False: a line says that it has changed. */
+bool batch_command_check_download(const struct roster *roster);
 
 #endif

@@ -404,6 +404,16 @@ a_stored_batch_gives_no_old_time_to_new_code() {
     done
 }
 
+other_code_in_the_download_of_an_old_batch_stops_a_regrade() {
+    thorough || return
+    zipped ashada_101_1_raft.c "$wrong"
+    scores 0 download.zip "${graded[@]}"
+    as_of_0_9 && rm out/.term.json
+
+    zipped ashada_101_2_raft.c "$right"
+    stops_until_named download.zip 14
+}
+
 an_old_batch_knows_a_refused_upload_again() {
     thorough || return
     mkdir in/ada && touch in/ada/notes.txt

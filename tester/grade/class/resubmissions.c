@@ -170,6 +170,12 @@ void resubmissions_free(struct resubmissions *found)
     json_decref(found->earlier);
 }
 
+bool resubmissions_is_new(const struct student *student)
+{
+    return member_flag(student->facts, "is_resubmission") &&
+           !json_object_get(student->facts, "same_as");
+}
+
 /* ---- Times ----------------------------------------------------------------*/
 
 /* Of an upload or a standing; 0: it has none. */

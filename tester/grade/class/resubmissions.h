@@ -33,6 +33,9 @@ struct resubmissions resubmissions_find(const struct staff_tables *tables,
                                         const json_t *last);
 void resubmissions_free(struct resubmissions *found);
 
+/* Has this submission just replaced other code? */
+bool resubmissions_is_new(const struct student *student);
+
 /* After the times: code keeps its time if only the platform has a later one. */
 void resubmissions_keep_times(const struct resubmissions *found);
 

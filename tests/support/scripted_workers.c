@@ -35,6 +35,7 @@ json_t *workers_started(void)
 struct terms workers_terms(const char *top, const char *parts)
 {
     struct terms terms = {.options = {.program = "raftlab", .parallel = 1},
+                          .program = "raftlab " RAFTLAB_VERSION,
                           .rubric = example_rubric(top, parts),
                           .more_work = 1};
     const struct rubric *rubric = &terms.rubric;

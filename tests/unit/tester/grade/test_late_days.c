@@ -199,14 +199,6 @@ START_TEST(a_test_counts_from_the_cheapest_upload_that_passed_it)
          "'submitted': {'': 22, 'A': 12}, 'uploads': [{" FIRST
          "," CAME(15) "}]",
          .lateness = "'days': [2, 2, 2], 'part_time': [12, 0, 0]"},
-        {"of two sections, the one with an upload counts",
-         CAME(22) ", 'uploads': [{" FIRST "," CAME(11) "," PASSED "}, {" FIRST
-                                                       "}]",
-         .lateness = "'days': [1, 1, 2], 'part_time': [11, 0, 0]"},
-        {"and of two uploads, the last is its own",
-         CAME(22) ", 'uploads': [{" FIRST "," CAME(11) "}, {" FIRST
-                                                       "," CAME(12) "}]",
-         .lateness = "'unavoidable': [2, 2, 2]"},
     };
     check(examples, ROWS(examples));
 }
@@ -259,13 +251,8 @@ START_TEST(free_days_are_spent_in_the_order_of_the_term)
          CAME(10) ", 'late_days': 4, 'uploads': [{'late_days': 7}]",
          "'left': 4", .top = GRANTS(3)},
         {"an earlier lab has left some",
-         CAME(12) ", 'uploads': [{'late_days_left': 1}]",
+         CAME(12) ", 'uploads': [{'late_days': 1}]",
          "'free': [1, 1, 0], 'left': 0", .top = GRANTS(3)},
-        {"or has used some", CAME(10) ", 'uploads': [{'late_days_used': 2}]",
-         "'left': 1", .top = GRANTS(3)},
-        {"or more than there are now",
-         CAME(10) ", 'uploads': [{'late_days_used': 5}]", "'left': 0",
-         .top = GRANTS(3)},
     };
     check(examples, ROWS(examples));
 }

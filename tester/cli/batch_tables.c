@@ -15,6 +15,7 @@
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/records.h"
 #include "tester/grade/class/relocation.h"
+#include "tester/grade/class/upload_tree.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/remarks.h"
 #include "tester/util/append.h"
@@ -283,6 +284,37 @@ bool batch_tables_keep_corrections(const char *out)
 
 /* ---- The new record -------------------------------------------------------*/
 
+struct hash batch_tables_hash(const char *option, const char *value)
+{
+    struct submitted split = records_split_submitted(value);
+    bool is_times = strcmp(option, "--submitted") == 0;
+    char *path = given_table_path(is_times ? split.when : value);
+    struct hash hash = {""};
+    if (fnmatch("--@(impl|submitted|class|gradebook)", option, FNM_EXTMATCH) ==
+            0 &&
+        access(path, F_OK) == 0) {
+        hash = upload_tree_hash_all(path);
+    }
+
+    free(path);
+    free(split.part);
+    return hash;
+}
+
+/* One hash for each pair. */
+static json_t *hashes_of(const json_t *pairs)
+{
+    json_t *hashes = json_array();
+    for (size_t i = 0; i < json_array_size(pairs); i++) {
+        const json_t *pair = json_array_get(pairs, i);
+        struct hash hash =
+            batch_tables_hash(json_string_value(json_array_get(pair, 0)),
+                              json_string_value(json_array_get(pair, 1)));
+        json_array_append_new(hashes, json_string(hash.text));
+    }
+    return hashes;
+}
+
 /* The batch is about to replace its own grade book, so the record must name the
  * export that this file is or stands for. */
 static void name_exports(json_t *pairs, const char *out)
@@ -308,7 +340,9 @@ static void name_exports(json_t *pairs, const char *out)
 
 void batch_tables_record(json_t *record, const char *out)
 {
-    name_exports(json_object_get(record, "options"), out);
+    json_t *pairs = json_object_get(record, "options");
+    json_object_set_new(record, "inputs", hashes_of(pairs));
+    name_exports(pairs, out);
 
     json_t *list = json_array(), *hashes = json_array();
     for (size_t i = 0; i < file_count; i++) {

@@ -10,6 +10,7 @@
 #include <jansson.h>
 
 #include "tester/run/setup/options.h"
+#include "tester/util/hash.h"
 
 /* This option comes from the record. If it names a CSV file that a release
  * before 0.10 has recorded, and that is not known to have changed, add the file
@@ -37,5 +38,10 @@ void batch_tables_record(json_t *record, const char *out);
 
 /* Write those copies into the folder. */
 bool batch_tables_keep_corrections(const char *out);
+
+/* Of the download or table that an option names, so that a regrade does not
+ * take a later deadline's files for its own. It is empty for other options, and
+ * for a time. */
+struct hash batch_tables_hash(const char *option, const char *value);
 
 #endif

@@ -86,6 +86,9 @@ extern const struct option_row impl_option[], jobs_option[], color_option[],
     fault_options[];
 extern const char about_names[], about_verdicts[], about_faults[];
 
+/* Has the command line an option that chooses tests, or says how they run? */
+bool terms_options_are_given(void);
+
 /* Store an option of a batch that names no file; the options borrow the value.
  * False: one line was printed. */
 bool terms_option_store(const char *name, const char *value,

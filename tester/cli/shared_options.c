@@ -267,6 +267,22 @@ const struct option_row records_options[] = OPT_LIST(
     OPT_TEXT("--dates", "ORDER", grade.dates,
              "dmy or mdy: how to read a date such as 2/1/2027"));
 
+bool terms_options_are_given(void)
+{
+    const struct option_row *rows[COMMAND_OPTIONS_MAX];
+    size_t count =
+        command_options(&(struct command){.options = terms_options}, rows);
+
+    bool are = false;
+    for (const struct given_option *at = command_given(); at->row; at++) {
+        bool is_of_machine = at->row == jobs_option || at->row == cage_option;
+        for (size_t i = 0; !is_of_machine && i < count; i++) {
+            are |= at->row == rows[i];
+        }
+    }
+    return are;
+}
+
 bool terms_option_store(const char *name, const char *value,
                         struct options *options)
 {

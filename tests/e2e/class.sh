@@ -2,7 +2,7 @@
 # group: tools
 # sanitized: yes
 # covers: tester/grade/* tester/grade/class tester/cli/cmd_batch.c
-# covers: tester/cli/cmd_appeal.c tester/cli/cmd_selftest.c tests/support/grades.py
+# covers: tester/cli/*appeal.* tester/cli/cmd_selftest.c tests/support/grades.py
 # thorough-needs: deps-browser deps-consumers
 #
 # A class is graded: submissions, reports, resuming, seals and appeals

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
 # guards: grades data
-# covers: tester/cli/batch_command.* tester/cli/cmd_batch.c tester/grade/earlier.*
+# covers: tester/cli/batch_* tester/cli/cmd_batch.c tester/grade/earlier.*
 # covers: tester/grade/class/results.* tester/grade/class/out_folder.c
 # covers: tester/grade/kept_rubric.* tester/grade/class/new_terms.* tests/releases/stored
 # thorough-needs: stored-samples

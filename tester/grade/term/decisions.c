@@ -12,7 +12,8 @@
 
 #define HEADINGS_OF_GRANTS  "until " HEADINGS_OF_DAYS " " HEADINGS_OF_LATE_DAYS
 #define HEADINGS_OF_AMOUNTS "points score accept"
-#define HEADINGS_OF_REST    "deadline part reason note notes comment"
+#define HEADINGS_OF_REST                                                       \
+    "deadline part reason note notes comment comments remarks"
 
 static bool has_table(const struct term *term)
 {

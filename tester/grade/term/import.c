@@ -11,6 +11,7 @@
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/term/announce.h"
 #include "tester/grade/term/import_batch.h"
+#include "tester/grade/term/import_book.h"
 #include "tester/grade/term/old_decisions.h"
 #include "tester/util/append.h"
 #include "tester/util/files.h"

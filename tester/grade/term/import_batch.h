@@ -11,7 +11,4 @@
  * still have the staff's decisions. */
 bool import_batch(const struct term *term, const struct old_batch *batch);
 
-/* After all batches of that deadline, add the grade book of this one. */
-bool import_book(const struct term *term, const struct old_batch *batch);
-
 #endif

@@ -25,10 +25,6 @@ void old_batch_free(struct old_batch *batch);
 bool old_batch_has_record(const struct old_batch *batch);
 bool old_batch_has_extensions(const struct old_batch *batch);
 
-/* Its "people" and "uploads" (class/deadline.h), with all that it has recorded
- * of the staff's decisions. The caller owns the result. */
-json_t *old_batch_class(const struct old_batch *batch);
-
 /* Where a file that it has named lies now, for the caller to free. NULL: it is
  * gone, or the path is NULL; nothing is printed. */
 char *old_batch_find(const struct old_batch *batch, const char *path);

@@ -1,0 +1,310 @@
+/* old_class.c - recovers who handed in what from a batch's files.
+ * Layer: tester/grade/term. See old_class.h. */
+#include "tester/grade/term/old_class.h"
+
+#include <string.h>
+
+#include "tester/grade/class/deadline_file.h"
+#include "tester/grade/class/ids.h"
+#include "tester/grade/class/matching.h"
+#include "tester/grade/class/out_folder.h"
+#include "tester/grade/standing.h"
+#include "tester/grade/status.h"
+#include "tester/grade/term/grades_cells.h"
+#include "tester/util/files.h"
+#include "tester/util/text.h"
+#include "tester/util/timestamp.h"
+
+/* Its grades.csv, and the class that is being recovered from it. */
+struct import {
+    const struct old_batch *batch;
+    json_t *book; /* the rows of its grade book, by their first id; or NULL */
+    struct table table;
+    size_t row;
+    json_t *deadline;
+};
+
+/* ---- Cells --------------------------------------------------------------*/
+
+static char *cell_under(const struct import *import, const char *heading)
+{
+    return grades_cell(&import->table, import->row, heading);
+}
+
+static json_t *list_under(const struct import *import, const char *heading)
+{
+    return grades_list(&import->table, import->row, heading);
+}
+
+static bool is_filled(const char *cell)
+{
+    return cell[0] != '\0' && strcmp(cell, "-") != 0;
+}
+
+/* ---- An upload ----------------------------------------------------------*/
+
+/* Up to 0.7, only the report had the times of single parts. */
+static void add_times_of_parts(const struct import *import,
+                               const char *submission, json_t *upload)
+{
+    char *path =
+        text_of("%s/reports/%s/report.json", import->batch->folder, submission);
+    json_t *report = file_json(path);
+    free(path);
+
+    const json_t *part;
+    for (size_t i = 0; (part = member_at(report, "parts", i)); i++) {
+        time_t when = STANDING_ON_TIME;
+        if ((member_flag(part, "on_time") ||
+             timestamp_read(member_text(part, "submitted"), &when)) &&
+            when != standing_get(upload, "submitted", "")) {
+            standing_set(upload, "submitted", member_text(part, "name"), when);
+        }
+    }
+    json_decref(report);
+}
+
+static bool add_time(const struct import *import, json_t *upload)
+{
+    char *cell = cell_under(import, "submitted");
+    time_t when = STANDING_ON_TIME;
+    const char *flaw =
+        is_filled(cell) && strcasecmp(cell, "on time") != 0
+            ? timestamp_parse(cell, (struct time_hints){NULL, NULL}, &when)
+            : NULL;
+    if (flaw) {
+        table_complain(&import->table, import->row, "'%s' %s", cell, flaw);
+    } else if (is_filled(cell)) {
+        standing_set(upload, "submitted", "", when);
+    }
+    free(cell);
+    return !flaw;
+}
+
+/* Free days from a grades.csv were copies of a balance, which a term derives.
+ */
+static bool has_copied_days(const struct old_batch *batch)
+{
+    const char *path = out_folder_option(batch->command, "--extensions");
+    return path && strcmp(text_base_name(path), "grades.csv") == 0;
+}
+
+static void add_grants(const struct import *import, const char *submission,
+                       json_t *upload)
+{
+    const json_t *results = import->batch->results;
+    json_object_update(
+        upload,
+        json_object_get(json_object_get(results, "extensions"), submission));
+    if (has_copied_days(import->batch)) {
+        json_object_del(upload, "late_days");
+    }
+
+    const json_t *times =
+        json_object_get(json_object_get(results, "times"), submission);
+    json_object_set_new(upload, "submitted", json_deep_copy(times));
+}
+
+/* It has no "status" if nothing was handed in. NULL: a line says which cell is
+ * wrong. */
+static json_t *upload_of(const struct import *import, const char *submission)
+{
+    json_t *upload = json_object();
+    char *status = cell_under(import, "status");
+    bool is_missing = strcmp(status, grade_status_word(GRADE_MISSING)) == 0;
+    member_set_text(upload, "status", is_missing ? NULL : status);
+    free(status);
+
+    add_grants(import, submission, upload);
+    if (!is_missing && !add_time(import, upload)) {
+        json_decref(upload);
+        return NULL;
+    }
+
+    if (!is_missing && !json_object_get(import->batch->results, "times")) {
+        add_times_of_parts(import, submission, upload);
+    }
+    return upload;
+}
+
+/* ---- Its people ---------------------------------------------------------*/
+
+/* grades.csv has one id of each person, and the grade book may have more. */
+static json_t *person_of(const struct import *import, const char *name,
+                         const char *id)
+{
+    json_t *person = ids_new();
+    const json_t *identity = json_object_get(import->book, id);
+    member_set_text(person, "name", name[0] ? name : id);
+    ids_add_name(person, name);
+    ids_add_row(person, identity);
+    if (!member_is(identity, "participant", id)) {
+        ids_add(person, ID_OTHER, id);
+    }
+    member_set_text(person, "id", id);
+    return person;
+}
+
+static bool has_person(const json_t *people, const json_t *person)
+{
+    bool has = false;
+    for (size_t i = 0; !has && i < json_array_size(people); i++) {
+        const json_t *other = json_array_get(people, i);
+        has =
+            json_object_get(person, "submission") &&
+            !member_flag(other, "is_team") &&
+            member_is(other, "submission", member_text(person, "submission")) &&
+            member_is(other, "name", member_text(person, "name")) &&
+            (!json_object_get(other, "id") ||
+             member_is(other, "id", member_text(person, "id")));
+    }
+    return has;
+}
+
+/* A team's row lists its members, and only the ids that exist. */
+static void add_people(const struct import *import, const char *submission,
+                       json_t *upload)
+{
+    json_t *people = json_object_get(import->deadline, "people");
+    json_t *uploads = json_object_get(import->deadline, "uploads");
+    json_t *names = list_under(import, "name"), *ids = list_under(import, "id");
+    bool is_missing = !json_object_get(upload, "status");
+    size_t count = json_array_size(names);
+
+    if (!is_missing && !json_object_get(uploads, submission)) {
+        json_object_set(uploads, submission, upload);
+        if (count > 1) {
+            json_array_append_new(
+                people, json_pack("{s:s, s:s, s:b}", "name", submission,
+                                  "submission", submission, "is_team", true));
+        }
+    }
+
+    for (size_t i = 0; i < count || i == 0; i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        const char *id = json_array_size(ids) == count || count == 0
+                             ? json_string_value(json_array_get(ids, i))
+                             : NULL;
+        json_t *person =
+            person_of(import, name ? name : submission, id ? id : "");
+        if (is_missing) {
+            json_object_set(person, "own", upload);
+        } else {
+            member_set_text(person, "submission", submission);
+        }
+        if (!has_person(people, person)) { /* a member may have a second row */
+            json_array_append(people, person);
+        }
+        json_decref(person);
+    }
+    json_decref(ids);
+    json_decref(names);
+}
+
+static bool read_rows(struct import *import)
+{
+    bool ok = true;
+    for (import->row = import->table.first;
+         ok && import->row < import->table.count; import->row++) {
+        char *submission = cell_under(import, "submission");
+        json_t *upload = NULL;
+        if (is_filled(submission)) {
+            upload = upload_of(import, submission);
+            ok = upload != NULL;
+        }
+        if (upload) {
+            add_people(import, submission, upload);
+        }
+        json_decref(upload);
+        free(submission);
+    }
+    return ok;
+}
+
+/* ---- The batch ----------------------------------------------------------*/
+
+static bool read_book(struct import *import)
+{
+    const char *folder = import->batch->folder;
+    if (old_batch_has_record(import->batch) || !file_exists(folder, OUT_BOOK)) {
+        return true;
+    }
+
+    char *path = text_of("%s/" OUT_BOOK, folder);
+    struct table book;
+    bool ok =
+        table_read(&book, (struct table_file){.path = path, .is_old = true},
+                   HEADINGS_OF_PEOPLE);
+    import->book = json_object();
+    for (size_t row = book.first; ok && row < book.count; row++) {
+        json_t *identity = matching_identity(&book, row, NULL);
+        const char *id = json_string_value(member_at(identity, "ids", 0));
+        if (id) {
+            json_object_set(import->book, id, identity);
+        }
+        json_decref(identity);
+    }
+
+    table_free(&book);
+    free(path);
+    return ok;
+}
+
+/* The record of 0.9 lacks the id that grades.csv shows, which Moodle needs. */
+static void add_shown_ids(json_t *recorded, const json_t *listed)
+{
+    json_t *person, *by_key = json_object();
+    for (size_t i = 0; (person = member_at(listed, "people", i)); i++) {
+        char *key = text_of("%s/%s", member_text(person, "submission"),
+                            member_text(person, "name"));
+        json_object_update_missing_new(by_key, json_pack("{s:[]}", key));
+        if (!member_flag(person, "is_team")) {
+            json_array_append(json_object_get(by_key, key), person);
+        }
+        free(key);
+    }
+
+    for (size_t i = 0; (person = member_at(recorded, "people", i)); i++) {
+        char *key = text_of("%s/%s", member_text(person, "submission"),
+                            member_text(person, "name"));
+        json_t *namesakes = json_object_get(by_key, key);
+        if (!member_flag(person, "is_team")) {
+            members_copy(person, json_array_get(namesakes, 0),
+                         (const char *[]){"id", NULL});
+            json_array_remove(namesakes, 0);
+        }
+        free(key);
+    }
+    json_decref(by_key);
+}
+
+json_t *old_class_read(const struct old_batch *batch)
+{
+    struct import import = {
+        batch, .deadline = json_pack("{s:{}, s:[]}", "uploads", "people")};
+    char *path = text_of("%s/grades.csv", batch->folder);
+    bool ok =
+        table_read(&import.table, (struct table_file){path, .is_old = true},
+                   HEADINGS_OF_PEOPLE);
+    if (ok && !matching_is_grades(&import.table)) {
+        complain("%s is not the grades.csv of a batch; restore it", path);
+        ok = false;
+    }
+    ok = ok && read_book(&import) && read_rows(&import);
+
+    json_t *class = NULL;
+    if (ok && old_batch_has_record(batch)) {
+        class = deadline_file_read(
+            batch->folder, DEADLINE_OF_BATCH,
+            "name the original folder, or restore that file");
+        add_shown_ids(class, import.deadline);
+    } else if (ok) {
+        class = json_incref(import.deadline);
+    }
+
+    table_free(&import.table);
+    json_decref(import.book);
+    json_decref(import.deadline);
+    free(path);
+    return class;
+}

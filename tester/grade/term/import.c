@@ -9,13 +9,14 @@
 
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/class/out_folder.h"
+#include "tester/grade/class/relocation.h"
 #include "tester/grade/term/announce.h"
 #include "tester/grade/term/import_batch.h"
 #include "tester/grade/term/import_book.h"
 #include "tester/grade/term/old_decisions.h"
+#include "tester/grade/term/old_links.h"
 #include "tester/util/append.h"
 #include "tester/util/files.h"
-#include "tester/util/hash.h"
 #include "tester/util/text.h"
 
 struct batches {
@@ -32,7 +33,7 @@ static bool open_all(struct batches *batches, const struct term *term)
         ok = old_batch_open(APPEND_TO(batches->at, batches->count), term,
                             options->names[i]);
     }
-    return ok;
+    return ok && old_links_settle(term, batches->at, batches->count);
 }
 
 static void free_all(struct batches *batches)
@@ -43,15 +44,6 @@ static void free_all(struct batches *batches)
     free(batches->at);
 }
 
-/* What the deadline's list "imported" has for a batch. */
-static struct hash mark_of(const struct old_batch *batch)
-{
-    char *path = text_of("%s/grades.csv", batch->folder);
-    struct hash hash = hash_file_or_empty(path);
-    free(path);
-    return hash;
-}
-
 /* ---- Before ---------------------------------------------------------------*/
 
 static bool was_imported(const struct old_batch *batch)
@@ -60,7 +52,8 @@ static bool was_imported(const struct old_batch *batch)
     bool was = false;
     for (size_t i = 0; (mark = member_at(batch->due->recorded, "imported", i));
          i++) {
-        was |= strcmp(json_string_value(mark), mark_of(batch).text) == 0;
+        was |= strcmp(json_string_value(mark),
+                      old_batch_mark(batch->folder).text) == 0;
     }
     return was;
 }
@@ -76,22 +69,23 @@ static bool has_no_record(const struct term *term)
     return !has;
 }
 
-/* Without its earlier batch, the tests that passed there would be late. */
-static bool has_its_past(const struct old_batch *batch,
-                         const struct batches *all)
+/* The term would write into such a folder. */
+static bool lies_elsewhere(const struct old_batch *batch,
+                           const struct term *term)
 {
-    bool has = !out_folder_has_link(batch->command);
-    for (size_t i = 0; i < all->count; i++) {
-        has |= all->at[i].due < batch->due;
+    char *path = text_of("%s/" TERM_GRADES, term->course.folder);
+    char *grades = realpath(path, NULL), *own = realpath(batch->folder, NULL);
+    bool does = !grades || !own || !relocation_below(own, grades);
+    if (!does) {
+        complain("the term writes its own files to %s; move %s out of there, "
+                 "and then import it",
+                 path, batch->folder);
     }
 
-    if (!has) {
-        complain("%s inherits from an earlier batch; name all batches of the "
-                 "term after --import, and list their labs in that order "
-                 "in " COURSE_FILE,
-                 batch->folder);
-    }
-    return has;
+    free(own);
+    free(grades);
+    free(path);
+    return does;
 }
 
 static bool make_record(const struct term *term)
@@ -115,7 +109,7 @@ bool import_begin(const struct term *term, json_t *labs)
 
     for (size_t i = 0; ok && !is_done && i < all.count; i++) {
         json_object_set_new(labs, all.at[i].due->lab, json_true());
-        ok = has_its_past(&all.at[i], &all);
+        ok = lies_elsewhere(&all.at[i], term);
     }
 
     free_all(&all);
@@ -146,7 +140,8 @@ static bool import_deadline(const struct term *term, struct due *due,
         if (at->due == due) {
             first = first ? first : at;
             ok = import_batch(term, at);
-            json_array_append_new(marks, json_string(mark_of(at).text));
+            json_array_append_new(marks,
+                                  json_string(old_batch_mark(at->folder).text));
             add_scores(results, at);
         }
     }
@@ -242,6 +237,33 @@ static bool may_replace(const char *path, struct bytes table)
     return may;
 }
 
+/* A batch took these from its command, and a new deadline has only the course.
+ */
+static void name_missing_settings(const struct term *term)
+{
+    const char *zone = "";
+    bool carries = false;
+    for (const struct due *due = term->dues; due < term->dues + term->count;
+         due++) {
+        const json_t *options = json_object_get(due->recorded, "options");
+        zone = json_object_get(options, "--zone")
+                   ? member_text(options, "--zone")
+                   : zone;
+        carries |= member_flag(due->recorded, "carries_days");
+    }
+
+    if (zone[0] != '\0' && !json_object_get(term->course.top, "zone")) {
+        printf("the batches had a zone; for later deadlines, add \"zone\": "
+               "\"%s\" to %s\n",
+               zone, term->course.path);
+    }
+    if (carries && !member_flag(term->course.top, "carry_late_days")) {
+        printf("the batches carried free days from lab to lab; for later labs, "
+               "add \"carry_late_days\": true to %s\n",
+               term->course.path);
+    }
+}
+
 bool import_finish(const struct term *term)
 {
     const char *course = term->course.folder;
@@ -258,6 +280,11 @@ bool import_finish(const struct term *term)
             complain("cannot make %s: %s", record, strerror(errno));
             ok = false;
         }
+    }
+
+    if (ok) {
+        name_missing_settings(term);
+        putchar('\n');
     }
 
     bytes_free(&table);

@@ -24,6 +24,14 @@ bool old_batch_has_extensions(const struct old_batch *batch)
            json_object_get(batch->results, "extensions");
 }
 
+struct hash old_batch_mark(const char *folder)
+{
+    char *path = text_of("%s/grades.csv", folder);
+    struct hash hash = hash_file_or_empty(path);
+    free(path);
+    return hash;
+}
+
 char *old_batch_find(const struct old_batch *batch, const char *path)
 {
     char *found =
@@ -73,12 +81,31 @@ static const char *lab_of(const struct old_batch *batch, struct course *course)
     return lab;
 }
 
+static bool is_named(const struct old_batch *batch, const char *part)
+{
+    const json_t *name;
+    bool is = false;
+    for (size_t i = 0; (name = member_at(batch->command, "names", i)); i++) {
+        is |=
+            json_is_string(name) && strcmp(json_string_value(name), part) == 0;
+    }
+    return is;
+}
+
+/* A part such as "strict" has no deadline of its own. */
+static bool follows_others(const struct old_batch *batch, const char *part)
+{
+    const json_t *parts = json_object_get(batch->rubric, "parts");
+    return json_object_get(
+        member_at(element_with(parts, "name", part), "tests", 0), "needs");
+}
+
 /* It is the last part that the command named. A command that named none, or was
  * not recorded, shows by its tests whether it graded the whole lab. */
 static struct due *due_of(const struct old_batch *batch,
                           const struct term *term, const char *lab)
 {
-    const json_t *name, *names = json_object_get(batch->command, "names");
+    const json_t *tests = json_object_get(batch->report, "tests");
     struct due *named = NULL, *last = NULL, *whole = NULL;
     bool lacks_part = false;
     for (struct due *due = term->dues; due < term->dues + term->count; due++) {
@@ -87,19 +114,14 @@ static struct due *due_of(const struct old_batch *batch,
             continue;
         }
 
-        for (size_t i = 0; (name = json_array_get(names, i)); i++) {
-            named = json_is_string(name) &&
-                            strcmp(json_string_value(name), due->part) == 0
-                        ? due
-                        : named;
+        lacks_part |= !element_with(tests, "part", due->part);
+        last = lacks_part ? last : due;
+        if (is_named(batch, due->part) &&
+            !(named && lacks_part && follows_others(batch, due->part))) {
+            named = due;
         }
-
-        const json_t *row = element_with(
-            json_object_get(batch->report, "tests"), "part", due->part);
-        lacks_part |= !row;
-        last = row && !lacks_part ? due : last;
     }
-    return named ? named : !names && lacks_part && last ? last : whole;
+    return named ? named : lacks_part && last ? last : whole;
 }
 
 bool old_batch_open(struct old_batch *batch, const struct term *term,

@@ -5,6 +5,7 @@
 #define TESTER_GRADE_TERM_OLD_BATCH_H
 
 #include "tester/grade/term/term.h"
+#include "tester/util/hash.h"
 
 struct old_batch {
     const char *folder; /* borrowed */
@@ -24,6 +25,9 @@ void old_batch_free(struct old_batch *batch);
  */
 bool old_batch_has_record(const struct old_batch *batch);
 bool old_batch_has_extensions(const struct old_batch *batch);
+
+/* The hash by which the batch in a folder is known, wherever that lies. */
+struct hash old_batch_mark(const char *folder);
 
 /* Where a file that it has named lies now, for the caller to free. NULL: it is
  * gone, or the path is NULL; nothing is printed. */

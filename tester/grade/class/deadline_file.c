@@ -97,6 +97,7 @@ static const struct member of_deadline[] = {
     {"definition", .type = OBJECT},
     {"options", TEXT, .shape = BY_NAME},
     {"imported", TEXT, .shape = LIST},
+    {"batch_tables", FLAG, .shape = BY_NAME},
     {"is_pinned", .type = FLAG},
     {"carries_days", .type = FLAG},
     {.name = NULL},

@@ -132,13 +132,11 @@ static void add_scores(json_t *results, const struct old_batch *batch)
 static bool import_deadline(const struct term *term, struct due *due,
                             const struct batches *all, json_t *results)
 {
-    const struct old_batch *first = NULL;
     json_t *marks = json_array();
     bool ok = true;
     for (const struct old_batch *at = all->at; ok && at < all->at + all->count;
          at++) {
         if (at->due == due) {
-            first = first ? first : at;
             ok = import_batch(term, at);
             json_array_append_new(marks,
                                   json_string(old_batch_mark(at->folder).text));
@@ -147,7 +145,7 @@ static bool import_deadline(const struct term *term, struct due *due,
     }
 
     json_object_set_new(due->recorded, "imported", marks);
-    return ok && (!first || import_book(term, first));
+    return ok && import_book(term, due, all->at, all->count);
 }
 
 static bool append_text(const char *path, const char *text)

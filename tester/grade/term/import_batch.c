@@ -3,6 +3,7 @@
 #include "tester/grade/term/import_batch.h"
 
 #include "tester/grade/class/deadline.h"
+#include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/people.h"
 #include "tester/grade/class/records.h"
 #include "tester/grade/remarks.h"
@@ -10,6 +11,7 @@
 #include "tester/grade/term/import_uploads.h"
 #include "tester/grade/term/old_class.h"
 #include "tester/grade/term/old_tables.h"
+#include "tester/grade/term/supply.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
@@ -60,6 +62,34 @@ static bool add_class(const struct old_batch *batch, json_t *class)
     return ok;
 }
 
+static bool has_times_of_parts(const struct roster *roster)
+{
+    bool has = false;
+    for (size_t i = 0; i < roster->student_count; i++) {
+        const json_t *times =
+            json_object_get(roster->students[i]->standing, "submitted");
+        has |= json_object_size(times) > (json_object_get(times, "") ? 1 : 0);
+    }
+    return has;
+}
+
+static void note_tables(const struct old_batch *batch,
+                        const struct roster *roster)
+{
+    json_t *deadline = batch->due->recorded;
+    json_object_update_missing_new(deadline,
+                                   json_pack("{s:{}}", SUPPLY_TABLES));
+    json_object_update_new(
+        json_object_get(deadline, SUPPLY_TABLES),
+        json_pack("{s:o*, s:o*, s:o*}", "book",
+                  out_folder_option(batch->command, "--gradebook") ? json_true()
+                                                                   : NULL,
+                  "teams",
+                  out_folder_option(batch->command, "--class") ? json_true()
+                                                               : NULL,
+                  "times", has_times_of_parts(roster) ? json_true() : NULL));
+}
+
 static bool read_class(const struct term *term, const struct old_batch *batch,
                        const struct due_terms *own)
 {
@@ -74,6 +104,7 @@ static bool read_class(const struct term *term, const struct old_batch *batch,
               old_tables_read(batch, tables);
     if (ok) {
         import_times(term, batch, &tables);
+        note_tables(batch, &records.roster);
         deadline_set_class(records.last, &records.roster);
         ok = add_class(batch, records.last);
     }

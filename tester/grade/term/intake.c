@@ -10,6 +10,7 @@
 #include "tester/grade/remarks.h"
 #include "tester/grade/revision.h"
 #include "tester/grade/term/due_terms.h"
+#include "tester/grade/term/supply.h"
 #include "tester/grade/term/uploads.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/setup/interrupt.h"
@@ -162,8 +163,6 @@ static bool keep_files(const struct term *term, const struct due *due,
 
     if (records->book.table.path) {
         ok = ok && intake_keep_book(&records->book, options, folder, deadline);
-    } else {
-        json_object_del(deadline, "book");
     }
     free(folder);
     return ok;
@@ -201,6 +200,10 @@ static json_t *deadline_of(const struct due *due, const struct records *records,
     member_set_text(deadline, "lab", due->lab);
     json_object_del(deadline, "platform");
     json_object_del(deadline, "zone");
+    json_object_del(deadline, SUPPLY_TABLES);
+    if (!records->book.table.path) {
+        json_object_del(deadline, "book");
+    }
     member_set_text(deadline, "zone", terms->options.grade.zone);
 
     deadline_set_class(deadline, &records->roster);
@@ -222,13 +225,20 @@ static bool take_in(const struct term *term, const struct due *due)
     remarks_hold();
     bool ok = due_terms_open(&own, term, due);
     own.terms.options.grade.column = intake_column(term, due, due->recorded);
-    ok = ok && uploads_read(&uploads, term, due, &records.roster) &&
-         batch_is_of_lab(&own.terms, &records.roster, due->uploads) &&
-         read_tables(&uploads, &records, &own.terms);
+    ok = ok && uploads_read(&uploads, term, due, &records.roster);
 
-    json_t *deadline = ok ? deadline_of(due, &records, &own.terms) : NULL;
+    json_t *deadline =
+        ok ? supply_sources(due, &uploads, &records, &own.terms) : NULL;
+    if (ok && !deadline &&
+        batch_is_of_lab(&own.terms, &records.roster, due->uploads) &&
+        supply_has_tables(due, &uploads) &&
+        read_tables(&uploads, &records, &own.terms)) {
+        deadline = deadline_of(due, &records, &own.terms);
+    }
+
     member_set_text(deadline, "inputs", inputs.text);
-    ok = ok && keep_files(term, due, &records, &own.terms.options, deadline) &&
+    ok = deadline &&
+         keep_files(term, due, &records, &own.terms.options, deadline) &&
          term_hand_over(term, due, STEP_INTAKE, deadline);
 
     json_decref(deadline);

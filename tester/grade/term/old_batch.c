@@ -100,8 +100,8 @@ static bool follows_others(const struct old_batch *batch, const char *part)
         member_at(element_with(parts, "name", part), "tests", 0), "needs");
 }
 
-/* It is the last part that the command named. A command that named none, or was
- * not recorded, shows by its tests whether it graded the whole lab. */
+/* It is the last part that the command named. A command that named none shows
+ * by its tests whether it graded the whole lab. */
 static struct due *due_of(const struct old_batch *batch,
                           const struct term *term, const char *lab)
 {

@@ -161,7 +161,17 @@ static bool has_person(const json_t *people, const json_t *person)
     return has;
 }
 
-/* A team's row lists its members, and only the ids that exist. */
+static bool has_text(const json_t *list, const char *text)
+{
+    bool has = false;
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        has |= strcmp(json_string_value(json_array_get(list, i)), text) == 0;
+    }
+    return has;
+}
+
+/* A team's row lists its members, and only the ids that exist. Its name gets an
+ * entry too, unless that is a member's. */
 static void add_people(const struct import *import, const char *submission,
                        json_t *upload)
 {
@@ -173,7 +183,8 @@ static void add_people(const struct import *import, const char *submission,
 
     if (!is_missing && !json_object_get(uploads, submission)) {
         json_object_set(uploads, submission, upload);
-        if (count > 1) {
+        if (count > 1 && !has_text(names, submission) &&
+            !has_text(ids, submission)) {
             json_array_append_new(
                 people, json_pack("{s:s, s:s, s:b}", "name", submission,
                                   "submission", submission, "is_team", true));

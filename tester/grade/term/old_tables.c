@@ -56,6 +56,7 @@ bool old_tables_read(const struct old_batch *batch, struct staff_tables tables)
         (struct decision_files){{corrections},
                                 !old_batch_has_record(batch) &&
                                     out_folder_has_corrections(batch->folder)};
+    options.grade.encoding = out_folder_option(batch->command, "--encoding");
     tables.options = &options;
     tables.hints.order = out_folder_option(batch->command, "--dates");
 

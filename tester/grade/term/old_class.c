@@ -3,6 +3,7 @@
 #include "tester/grade/term/old_class.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/class/ids.h"
@@ -152,7 +153,6 @@ static bool has_person(const json_t *people, const json_t *person)
         const json_t *other = json_array_get(people, i);
         has =
             json_object_get(person, "submission") &&
-            !member_flag(other, "is_team") &&
             member_is(other, "submission", member_text(person, "submission")) &&
             member_is(other, "name", member_text(person, "name")) &&
             (!json_object_get(other, "id") ||
@@ -161,17 +161,25 @@ static bool has_person(const json_t *people, const json_t *person)
     return has;
 }
 
-static bool has_text(const json_t *list, const char *text)
+/* A list of the class takes a submission's name for its first person. So that
+ * must be the member who handed it in, whose row may come later. */
+static void insert_person(json_t *people, json_t *person)
 {
-    bool has = false;
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        has |= strcmp(json_string_value(json_array_get(list, i)), text) == 0;
+    const char *submission = member_text(person, "submission");
+    bool is_owner =
+        submission[0] != '\0' && (member_is(person, "id", submission) ||
+                                  member_is(person, "name", submission));
+    size_t place = is_owner ? 0 : json_array_size(people);
+    while (
+        place < json_array_size(people) &&
+        !member_is(json_array_get(people, place), "submission", submission)) {
+        place++;
     }
-    return has;
+    json_array_insert(people, place, person);
 }
 
-/* A team's row lists its members, and only the ids that exist. Its name gets an
- * entry too, unless that is a member's. */
+/* A team's row lists only the members who have no row of their own, and only
+ * the ids that exist. */
 static void add_people(const struct import *import, const char *submission,
                        json_t *upload)
 {
@@ -180,18 +188,14 @@ static void add_people(const struct import *import, const char *submission,
     json_t *names = list_under(import, "name"), *ids = list_under(import, "id");
     bool is_missing = !json_object_get(upload, "status");
     size_t count = json_array_size(names);
+    bool has_one = is_missing || json_array_size(ids) > 0 ||
+                   table_column(&import->table, "name") < 0;
 
     if (!is_missing && !json_object_get(uploads, submission)) {
         json_object_set(uploads, submission, upload);
-        if (count > 1 && !has_text(names, submission) &&
-            !has_text(ids, submission)) {
-            json_array_append_new(
-                people, json_pack("{s:s, s:s, s:b}", "name", submission,
-                                  "submission", submission, "is_team", true));
-        }
     }
 
-    for (size_t i = 0; i < count || i == 0; i++) {
+    for (size_t i = 0; i < count || (i == 0 && has_one); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         const char *id = json_array_size(ids) == count || count == 0
                              ? json_string_value(json_array_get(ids, i))
@@ -204,7 +208,7 @@ static void add_people(const struct import *import, const char *submission,
             member_set_text(person, "submission", submission);
         }
         if (!has_person(people, person)) { /* a member may have a second row */
-            json_array_append(people, person);
+            insert_person(people, person);
         }
         json_decref(person);
     }
@@ -232,7 +236,7 @@ static bool read_rows(struct import *import)
     return ok;
 }
 
-/* ---- The batch ----------------------------------------------------------*/
+/* ---- Their ids ------------------------------------------------------------*/
 
 static bool read_book(struct import *import)
 {
@@ -269,9 +273,7 @@ static void add_shown_ids(json_t *recorded, const json_t *listed)
         char *key = text_of("%s/%s", member_text(person, "submission"),
                             member_text(person, "name"));
         json_object_update_missing_new(by_key, json_pack("{s:[]}", key));
-        if (!member_flag(person, "is_team")) {
-            json_array_append(json_object_get(by_key, key), person);
-        }
+        json_array_append(json_object_get(by_key, key), person);
         free(key);
     }
 
@@ -289,7 +291,87 @@ static void add_shown_ids(json_t *recorded, const json_t *listed)
     json_decref(by_key);
 }
 
-json_t *old_class_read(const struct old_batch *batch)
+/* ---- Is anything lost? ----------------------------------------------------*/
+
+static bool is_intact(const struct old_batch *batch, const char *submission,
+                      const char *name, bool is_needed)
+{
+    char *path = text_of("%s/reports/%s/%s", batch->folder, submission, name);
+    json_t *report = file_json(path);
+    bool is = report || (!is_needed && access(path, F_OK) != 0);
+    if (!is) {
+        complain("%s is missing or damaged; restore it, or grade that batch "
+                 "again with the release that wrote it",
+                 path);
+    }
+
+    json_decref(report);
+    free(path);
+    return is;
+}
+
+/* An upload without its results would pass no test at the later deadlines. */
+static bool has_reports(const struct old_batch *batch, json_t *uploads)
+{
+    const char *name;
+    json_t *upload;
+    bool has = true;
+    json_object_foreach(uploads, name, upload)
+    {
+        bool was_graded =
+            !member_is(upload, "status", grade_status_word(GRADE_NOT_GRADED));
+        has = has && is_intact(batch, name, "report.json", was_graded) &&
+              is_intact(batch, name, "student/report.json", false);
+    }
+    return has;
+}
+
+/* Returns false. */
+static bool lacks_row(const struct old_batch *batch, const char *name)
+{
+    complain("%s/grades.csv lacks the row of '%s'; restore that file as the "
+             "batch wrote it",
+             batch->folder, name);
+    return false;
+}
+
+static bool has_all_uploads(const struct old_batch *batch,
+                            const json_t *uploads)
+{
+    const char *name;
+    json_t *result, *results = json_object_get(batch->results, "submissions");
+    json_object_foreach(results, name, result)
+    {
+        if (!member_flag(result, "removed") &&
+            !json_object_get(uploads, name)) {
+            return lacks_row(batch, name);
+        }
+    }
+    return true;
+}
+
+/* A name that has the separator of a list is listed as two, so only a lack of
+ * people counts. */
+static bool has_all_people(const struct old_batch *batch,
+                           const json_t *recorded, const json_t *listed)
+{
+    const json_t *person, *people = json_object_get(listed, "people");
+    const char *lost = NULL;
+    size_t count = 0;
+    for (size_t i = 0; (person = member_at(recorded, "people", i)); i++) {
+        const char *name = member_text(person, "name");
+        if (!member_flag(person, "is_team")) {
+            count++;
+            lost = element_with(people, "name", name) ? lost : name;
+        }
+    }
+    return !lost || count <= json_array_size(people) || lacks_row(batch, lost);
+}
+
+/* ---- The class ------------------------------------------------------------*/
+
+/* The caller owns the result. */
+static json_t *listed_class(const struct old_batch *batch)
 {
     struct import import = {
         batch, .deadline = json_pack("{s:{}, s:[]}", "uploads", "people")};
@@ -301,21 +383,38 @@ json_t *old_class_read(const struct old_batch *batch)
         complain("%s is not the grades.csv of a batch; restore it", path);
         ok = false;
     }
-    ok = ok && read_book(&import) && read_rows(&import);
 
-    json_t *class = NULL;
-    if (ok && old_batch_has_record(batch)) {
-        class = deadline_file_read(
-            batch->folder, DEADLINE_OF_BATCH,
-            "name the original folder, or restore that file");
-        add_shown_ids(class, import.deadline);
-    } else if (ok) {
-        class = json_incref(import.deadline);
-    }
+    ok = ok && read_book(&import) && read_rows(&import);
+    json_t *class = ok ? json_incref(import.deadline) : NULL;
 
     table_free(&import.table);
     json_decref(import.book);
     json_decref(import.deadline);
     free(path);
     return class;
+}
+
+json_t *old_class_read(const struct old_batch *batch)
+{
+    json_t *class = listed_class(batch),
+           *uploads = json_object_get(class, "uploads");
+    if (!class || !has_all_uploads(batch, uploads) ||
+        !has_reports(batch, uploads)) {
+        json_decref(class);
+        return NULL;
+    }
+    if (!old_batch_has_record(batch)) {
+        return class;
+    }
+
+    json_t *recorded =
+        deadline_file_read(batch->folder, DEADLINE_OF_BATCH,
+                           "name the original folder, or restore that file");
+    add_shown_ids(recorded, class);
+    if (!has_all_people(batch, recorded, class)) {
+        json_decref(recorded);
+        recorded = NULL;
+    }
+    json_decref(class);
+    return recorded;
 }

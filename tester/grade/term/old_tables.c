@@ -2,7 +2,7 @@
  * Layer: tester/grade/term. See old_tables.h. */
 #include "tester/grade/term/old_tables.h"
 
-#include <string.h>
+#include <fnmatch.h>
 
 #include "tester/grade/class/corrections.h"
 #include "tester/grade/class/matching.h"
@@ -34,45 +34,77 @@ static bool read_worksheet(const struct staff_tables *tables, const char *path)
     return ok;
 }
 
-bool old_tables_read(const struct old_batch *batch, struct staff_tables tables)
+/* *found becomes the file that an option has named, for the caller to free. It
+ * stays NULL without such an option, and for a link. */
+static bool find_table(const struct old_batch *batch, const char *option,
+                       char **found)
 {
-    bool lacks_extensions = !old_batch_has_extensions(batch);
-    const char *named = lacks_extensions
-                            ? out_folder_option(batch->command, "--extensions")
-                            : NULL;
-    named = named && strcmp(text_base_name(named), "grades.csv") != 0 ? named
-                                                                      : NULL;
-    char *extensions = old_batch_find(batch, named);
-    char *times = lacks_extensions
-                      ? old_batch_find(batch, out_folder_option(batch->command,
-                                                                "--submitted"))
-                      : NULL;
-    char *corrections = text_of("%s/" OUT_CORRECTIONS, batch->folder);
+    const char *named = out_folder_option(batch->command, option);
+    if (!named || fnmatch("?(*[=/])grades.csv", named, FNM_EXTMATCH) == 0) {
+        return true;
+    }
+
+    *found = old_batch_find(batch, named);
+    if (!*found) {
+        complain("%s was graded with %s %s, which is gone, and that release "
+                 "kept no copy; restore the file",
+                 batch->folder, option, named);
+    }
+    return *found != NULL;
+}
+
+static bool read_extensions(const struct old_batch *batch,
+                            struct staff_tables tables)
+{
+    char *extensions = NULL;
+    char *times =
+        old_batch_find(batch, out_folder_option(batch->command, "--submitted"));
+    bool ok = find_table(batch, "--extensions", &extensions);
 
     struct options options = *tables.options;
-    options.grade.old_tables = (const char *[]){
-        corrections, extensions ? extensions : "", times, NULL};
-    options.grade.corrections =
-        (struct decision_files){{corrections},
-                                !old_batch_has_record(batch) &&
-                                    out_folder_has_corrections(batch->folder)};
+    options.grade.old_tables =
+        (const char *[]){extensions ? extensions : "", times, NULL};
+    tables.options = &options;
+    ok = ok &&
+         (!extensions || staff_tables_read_extensions(&tables, extensions)) &&
+         (!times || text_ends_with(times, ".json") ||
+          read_worksheet(&tables, times));
+
+    free(times);
+    free(extensions);
+    return ok;
+}
+
+static bool read_corrections(const struct old_batch *batch,
+                             struct staff_tables tables)
+{
+    char *path = text_of("%s/" OUT_CORRECTIONS, batch->folder);
+    bool has_copy = out_folder_has_corrections(batch->folder);
+    bool is_lost =
+        !has_copy && out_folder_option(batch->command, "--corrections");
+    if (is_lost) {
+        complain("%s is gone, but the batch was graded with corrections; copy "
+                 "their file there",
+                 path);
+    }
+
+    struct options options = *tables.options;
+    options.grade.old_tables = (const char *[]){path, NULL};
+    options.grade.corrections = (struct decision_files){{path}, has_copy};
+    tables.options = &options;
+    bool ok = !is_lost && corrections_read(&tables);
+    free(path);
+    return ok;
+}
+
+bool old_tables_read(const struct old_batch *batch, struct staff_tables tables)
+{
+    struct options options = *tables.options;
     options.grade.encoding = out_folder_option(batch->command, "--encoding");
     tables.options = &options;
     tables.hints.order = out_folder_option(batch->command, "--dates");
 
-    if (named && !extensions) {
-        complain("%s was graded with --extensions %s, which is gone, and that "
-                 "release kept no copy; restore the file",
-                 batch->folder, named);
-    }
-    bool ok = (!named || (extensions &&
-                          staff_tables_read_extensions(&tables, extensions))) &&
-              (!times || text_ends_with(times, ".json") ||
-               read_worksheet(&tables, times)) &&
-              corrections_read(&tables);
-
-    free(corrections);
-    free(times);
-    free(extensions);
-    return ok;
+    return (old_batch_has_extensions(batch) ||
+            read_extensions(batch, tables)) &&
+           (old_batch_has_record(batch) || read_corrections(batch, tables));
 }

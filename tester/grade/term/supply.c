@@ -2,6 +2,7 @@
  * Layer: tester/grade/term. See supply.h. */
 #include "tester/grade/term/supply.h"
 
+#include "tester/grade/class/layouts.h"
 #include "tester/grade/class/resubmissions.h"
 #include "tester/run/intake/submission.h"
 #include "tester/util/text.h"
@@ -51,6 +52,7 @@ json_t *supply_sources(const struct due *due, const struct uploads *uploads,
         if (upload) {
             members_copy(upload, student->facts,
                          (const char *[]){"content", "file", NULL});
+            member_set_text(upload, "canvas_file", student->upload);
         }
         is_known &= upload || stays_refused(deadline, student, terms);
         json_object_del(student->facts, "same_as");
@@ -60,6 +62,12 @@ json_t *supply_sources(const struct due *due, const struct uploads *uploads,
     if (!is_known) {
         json_decref(deadline);
         return NULL;
+    }
+
+    /* Only the download shows in which form the platform takes its feedback. */
+    if (records->roster.layout != LAYOUT_PLAIN) {
+        member_set_text(deadline, "layout",
+                        layout_name(records->roster.layout));
     }
     return deadline;
 }

@@ -28,9 +28,9 @@ static bool has_same_score(const json_t *report, const void *claim)
            member_number(report, "score") == member_number(claim, "score");
 }
 
-json_t *appealed_report(const char *out, const json_t *claim, char **folder)
+static json_t *report_on(const char *name, const char *out, const json_t *claim,
+                         char **folder)
 {
-    const char *name = member_text(claim, "student");
     if (name[0] == '\0' || name[0] == '.' || strchr(name, '/')) {
         return NULL;
     }
@@ -40,6 +40,24 @@ json_t *appealed_report(const char *out, const json_t *claim, char **folder)
     return report
                ? report
                : earlier_find_report(out, name, has_same_runs, claim, folder);
+}
+
+json_t *appealed_report(const char *out, const json_t *claim, char **folder)
+{
+    if (json_object_get(claim, "student") ||
+        !member_is(claim, "program", "raftlab 0.1")) {
+        return report_on(member_text(claim, "student"), out, claim, folder);
+    }
+
+    /* That version wrote no name into a report. */
+    json_t *report = NULL;
+    struct listing reports = listing_of(text_of("%s/reports", out));
+    for (int i = 0; !report && i < reports.count; i++) {
+        report = earlier_find_report(out, reports.entries[i]->d_name,
+                                     has_same_score, claim, folder);
+    }
+    listing_free(&reports);
+    return report;
 }
 
 char *appealed_course(const char *folder)

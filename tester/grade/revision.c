@@ -73,22 +73,48 @@ static bool needs_no_runs(const struct setting *setting, enum setting_place at)
            !(setting->traits & NOT_KEPT);
 }
 
+static void copy_edit(json_t *kept, const json_t *before, const json_t *now,
+                      const char *name)
+{
+    const json_t *was = json_object_get(before, name);
+    json_t *is = json_object_get(now, name);
+    if ((was || is) && !json_equal(was, is)) {
+        json_object_del(kept, name);
+        json_object_set(kept, name, is);
+    }
+}
+
 static void copy_edits(json_t *kept, const json_t *before, const json_t *now,
                        enum setting_place at)
 {
     for (const struct setting *setting = rubric_settings; setting->name;
          setting++) {
-        const json_t *was = json_object_get(before, setting->name);
-        json_t *is = json_object_get(now, setting->name);
-        if (needs_no_runs(setting, at) && (was || is) && !json_equal(was, is)) {
-            json_object_del(kept, setting->name);
-            json_object_set(kept, setting->name, is);
+        if (needs_no_runs(setting, at)) {
+            copy_edit(kept, before, now, setting->name);
         }
     }
 }
 
-static void merge_rows(json_t *rows, const json_t *before, const json_t *now)
+/* A test that the lab no longer has stays due with the others of its part. */
+static void follow_part(json_t *row, const char *part, const json_t *before,
+                        const json_t *now)
 {
+    const json_t *was,
+        *others = element_with(json_object_get(before, "parts"), "name", part);
+    for (size_t i = 0; (was = member_at(others, "tests", i)); i++) {
+        const json_t *is = row_named(now, rubric_row_name(was));
+        if (is &&
+            strcmp(member_text(was, "needs"), member_text(row, "needs")) == 0) {
+            copy_edit(row, was, is, "deadline");
+            copy_edit(row, was, is, "late_penalty");
+            return;
+        }
+    }
+}
+
+static void merge_rows(json_t *part, const json_t *before, const json_t *now)
+{
+    json_t *rows = json_object_get(part, "tests");
     for (size_t i = json_array_size(rows); i-- > 0;) {
         json_t *row = json_array_get(rows, i);
         const json_t *was = row_named(before, rubric_row_name(row));
@@ -97,6 +123,8 @@ static void merge_rows(json_t *rows, const json_t *before, const json_t *now)
             copy_edits(row, was, is, IN_ROW);
         } else if (was) {
             json_array_remove(rows, i);
+        } else {
+            follow_part(row, member_text(part, "name"), before, now);
         }
     }
 }
@@ -107,9 +135,9 @@ static void merge(json_t *kept, const json_t *before, const json_t *now)
     copy_edits(kept, before, now, AT_TOP);
 
     for (size_t i = json_array_size(parts); i-- > 0;) {
-        json_t *rows = json_object_get(json_array_get(parts, i), "tests");
-        merge_rows(rows, before, now);
-        if (json_array_size(rows) == 0) {
+        json_t *part = json_array_get(parts, i);
+        merge_rows(part, before, now);
+        if (!member_at(part, "tests", 0)) {
             json_array_remove(parts, i);
         }
     }

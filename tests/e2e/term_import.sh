@@ -194,6 +194,34 @@ a_link_names_the_deadline_of_a_batch_that_graded_later_parts() {
     same_scores 2B 2B
 }
 
+another_secret_changes_neither_scores_nor_seeds() {
+    thorough || return
+    local report=2A/reports/bob/report.json
+    stored_term f1c6599
+    edit_course '.secret = "another secret of this test"'
+    shows 0 '' term staff --import 2A 2B
+    same_scores 2B 2B
+    shows 0 '^confirmed' appeal 2A/reports/bob/student/report.json --course staff
+
+    shows 0 '^2 graded' term staff --rerun 2A
+    holds 'the same seeds have run' diff <(seeds $report) <(seeds staff/grades/$report)
+}
+
+a_batch_of_this_version_without_a_course_can_be_imported() {
+    thorough || return
+    cd "$case_folder" && mkdir class || exit 2
+    "$root/tests/stages/cut.sh" raft 2A >class/ada.c
+    printf '%s\n' name,email,Lab ada,ada@example.edu, bob,bob@example.edu, >book.csv
+    printf '%s\n' name,part,points,reason ada,2A,-2,style >fixes.csv
+    shows 0 '' batch class 2A --lab raft --seeds 1 --gradebook book.csv --column Lab --corrections fixes.csv --out first
+
+    shows 0 '' new --course staff
+    shows 0 '^first becomes the deadline 2A' term staff --import first
+    has '^0 graded, 1 kept'
+    same_scores 2A first
+    holds 'the grade book is the same' cmp first/gradebook.csv staff/grades/2A/gradebook.csv
+}
+
 # Before 0.9, only the batch's copy had the corrections, and before 0.8, only the staff's file had the extensions.
 decisions_that_were_not_recorded_come_from_their_files() {
     thorough || return
@@ -387,6 +415,11 @@ the_same_import_finishes_after_a_kill_or_a_full_disk() {
         done 2>/dev/null
         holds "$fault has interrupted some imports, and not the last" test $n -gt 2 -a $n -lt 200
     done
+
+    # An import writes the decisions first, and then the record.
+    rm -r staff/record staff/grades
+    imports_sections
+    same_scores 2B 2B
 }
 
 # ---- Upgrades ----

@@ -143,7 +143,11 @@ bool import_batch(const struct term *term, const struct old_batch *batch)
          copy_folder(batch, "removed", own.out) &&
          copy_folder(batch, "programs", term->record);
     if (ok) {
+        /* Under this course the hash may differ, but only grading keeps a
+         * rubric under the new one. */
         due_terms_record(&own, term, due->recorded);
+        members_copy(due->recorded, batch->report,
+                     (const char *[]){"rubric_hash", NULL});
         member_set_text(due->recorded, "zone", own.terms.options.grade.zone);
         printf("%s becomes the deadline %s\n", batch->folder, due->name);
     }

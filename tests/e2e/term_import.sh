@@ -10,7 +10,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 root=$PWD
-helpers=(add_key stored_batch stored_term sections scores same_scores has_scores sums seeds decide edit_course
+helpers=(add_key stored_batch stored_term sections scores same_scores has_scores sums seeds decide edit_batch edit_course
     has_sources imports_sections imports_or_says_why build_failing graded_term other_build keeps_its_grades)
 
 add_key() { (umask 077 && seq 32 >staff/seal.key); }
@@ -54,6 +54,7 @@ same_scores() { has_scores "$1" "$(scores "${@:2}")"; }
 sums() { find "$@" -type f -exec cksum {} + | sort; }
 seeds() { jq -c '[.tests[] | {name, seeds: [.runs[]?.seed]}]' "$1"; }
 decide() { printf '%s\n' "$@" >>staff/decisions.csv; }
+edit_batch() { jq "$2" "$1/.batch.json" >batch.new && mv batch.new "$1/.batch.json"; }
 edit_course() { jq "$1" staff/course.json >course.new && mv course.new staff/course.json; }
 
 # has_sources <deadline> <the sorted list of the uploads whose sources the record has>
@@ -185,11 +186,10 @@ a_new_deadline_gets_the_scores_that_the_old_release_gave() {
 a_link_names_the_deadline_of_a_batch_that_graded_later_parts() {
     thorough || return
     stored_term 7d8e9b0
-    jq '.command.names = ["2A", "2B"]' 2A/.batch.json >command && mv command 2A/.batch.json
+    edit_batch 2A '.command.names = ["2A", "2B"]'
     rejects '2B inherits from 2A, but has graded no later part' term staff --import 2A 2B
 
-    jq '.command.options |= map(if .[0] == "--previous" then ["--submitted", "2A=2A/grades.csv"] else . end)' \
-        2B/.batch.json >command && mv command 2B/.batch.json
+    edit_batch 2B '.command.options |= map(if .[0] == "--previous" then ["--submitted", "2A=2A/grades.csv"] else . end)'
     shows 0 '^2A becomes the deadline 2A' term staff --import 2A 2B
     same_scores 2B 2B
 }
@@ -226,8 +226,7 @@ a_batch_of_this_version_without_a_course_can_be_imported() {
 decisions_that_were_not_recorded_come_from_their_files() {
     thorough || return
     stored_term f1c6599
-    jq '.command.options += [["--corrections", "fixes.csv"], ["--extensions", "granted.csv"]] | del(.finished.extensions)' \
-        2A/.batch.json >command && mv command 2A/.batch.json
+    edit_batch 2A '.command.options += [["--corrections", "fixes.csv"], ["--extensions", "granted.csv"]] | del(.finished.extensions)'
     shows 2 'graded with --extensions granted.csv, which is gone' term staff --import 2A 2B
     printf '%s\n' name,part,days bob,2A,3 >granted.csv
     shows 2 '2A/corrections.csv is gone' term staff --import 2A 2B
@@ -243,9 +242,10 @@ each_member_of_an_old_team_gets_their_own_row_of_the_grade_book() {
     thorough || return
     stored_term f1c6599
     sed -i '/^ada,/{h; s/,ada,,/,Cy Cedar,cy,/; p; g; s/,ada,,/,Ada Ash,ada,/}' 2A/grades.csv
-    printf '%s\n' submission,name,email,Lab 'ada,Ada Ash,ada@example.edu,28' 'cy,Cy Cedar,cy@example.edu,30' bob,bob,bob@example.edu,24 >2A/gradebook.csv
+    printf '%s\n' submission,name,email,Lab 'ada,Ada Ash,ada@example.edu,28' 'cy,Cy Cedar,cy@example.edu,30' \
+        bob,bob,bob@example.edu,24 >2A/gradebook.csv
     printf '%s\n' email,points,reason ada@example.edu,-2,style >2A/corrections.csv
-    jq '.command.options += [["--gradebook", "book.csv"], ["--column", "Lab"]]' 2A/.batch.json >command && mv command 2A/.batch.json
+    edit_batch 2A '.command.options += [["--gradebook", "book.csv"], ["--column", "Lab"]]'
 
     shows 0 '' term staff --import 2A
     holds 'the grade book is the same' diff 2A/gradebook.csv <(tr -d '\r' <staff/grades/2A/gradebook.csv)

@@ -80,7 +80,7 @@ term() {
     expect 1 '^0$' grep -c . <(grep -rl "$hidden" "$name"/grades/reports/*/student)
 
     rm -r "$name/class/other" && rubric 18
-    CC=none shows 0 '^the score of right has changed from 10 to 20' batch --again "$name/grades"
+    CC=none shows 0 '^the score of right has changed from 10 to 20' batch "$name/class" --again "$name/grades"
     has '^the score of unsafe has changed from 5 to 10'
     shows 0 '^confirmed' appeal "$name/grades/reports/unsafe/report.json" --impl "unsafe/$name" "${course[@]}"
     has '^seal: valid'

@@ -175,6 +175,16 @@ only_an_extension_covers_all_and_only_a_correction_the_total() {
     shows 2 "decisions.csv:2: only a correction can be of the 'total'" term staff
 }
 
+a_part_without_a_deadline_among_others_stops_the_command() {
+    settle 'del(.parts[0].deadline)' raft.json
+    sheet 2B && upload 1 'Ada Ash' ada 02-20
+    shows 2 'part 2A is first graded at 2B, but unlike other parts it could never be late' term staff
+    settle '.parts[0].late_penalty = 0' raft.json
+    grades 54/0
+    settle '.parts[0].deadline = .parts[1].deadline | del(.parts[0].late_penalty)' raft.json
+    grades 48/0
+}
+
 namesakes_are_told_apart_in_remarks() {
     sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Ada Ash' ash 02-01
     sheet 2B && upload 11 'Bo Birch' bo 02-15

@@ -108,24 +108,48 @@ static bool read_book(struct grading *g, const json_t *deadline)
     return is_whole;
 }
 
-static bool has_own_upload(const struct grading *g, const struct item *item)
+static bool was_graded_before(const struct grading *g, const struct item *item)
 {
-    bool has = false;
+    bool was = false;
     for (size_t i = 0; i < json_array_size(g->records.deadlines); i++) {
         const json_t *earlier = json_array_get(g->records.deadlines, i);
         for (size_t k = 0; member_at(earlier, "parts", k); k++) {
-            has |= member_is(earlier, "lab", g->due->lab) &&
+            was |= member_is(earlier, "lab", g->due->lab) &&
                    strcmp(json_string_value(member_at(earlier, "parts", k)),
                           item->part) == 0;
         }
     }
+    return was;
+}
 
+static bool has_own_upload(const struct grading *g, const struct item *item)
+{
     const struct roster *roster = &g->records.roster;
+    bool has = was_graded_before(g, item);
     for (size_t i = 0; !has && i < roster->student_count; i++) {
         has = standing_get(roster->students[i]->standing, "submitted",
                            item->part) != 0;
     }
     return has;
+}
+
+/* Otherwise a late upload would lose only some of its points. */
+static bool has_all_deadlines(const struct grading *g)
+{
+    const struct rubric *rubric = &g->own.terms.rubric;
+    bool has_any = rubric_last_deadline(rubric) != 0;
+    for (const struct item *item = rubric->items;
+         has_any && item < rubric->items + rubric->count; item++) {
+        if (item->deadline == 0 && item->late_penalty != 0 && !item->needs &&
+            !was_graded_before(g, item)) {
+            complain("part %s is first graded at %s, but unlike other parts "
+                     "it could never be late; in %s, give it a \"deadline\", "
+                     "or else \"late_penalty\": 0",
+                     item->part, g->due->name, g->term->course.path);
+            return false;
+        }
+    }
+    return true;
 }
 
 /* Otherwise a forgotten folder would make that part late for the whole class.
@@ -161,7 +185,8 @@ static bool read_class(struct grading *g)
     struct staff_tables tables = records_tables(&g->records, terms);
     if (!read_book(g, deadline) ||
         !(json_object_get(deadline, "imported") ||
-          follows_all_deadlines(g, tables.deadline))) {
+          (has_all_deadlines(g) &&
+           follows_all_deadlines(g, tables.deadline)))) {
         return false;
     }
 
@@ -246,7 +271,7 @@ static bool conclude(const struct grading *g, const struct batch *batch)
     size_t older =
         remarks_print_news(json_object_get(batch->results.last, "remarks"));
     if (older > 0) {
-        printf("%zu earlier remark%s to check\n", older,
+        printf("%zu earlier remark%s to check, in index.html\n", older,
                older == 1 ? " is still there" : "s are still there");
     }
     batch_conclude(batch);

@@ -74,10 +74,11 @@ static void review_row(const json_t *row, double max_score, const char *out)
         review_status(row, out);
         review_files(row, max_score);
         if (json_object_get(row, "passed_later")) {
+            double count = member_number(row, "passed_later");
             remark(REMARK_PASSED_LATER, name,
-                   "now passes tests that no earlier upload passed (%.0f), so "
-                   "they count from this upload, and may be late",
-                   member_number(row, "passed_later"));
+                   "now passes %.0f test%s that no earlier upload passed, so "
+                   "any late penalty there goes by the time of this upload",
+                   count, count == 1 ? "" : "s");
         }
     }
 

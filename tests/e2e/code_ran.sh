@@ -69,7 +69,7 @@ declare -A runs=(
     [bench]='traft --seeds 2'
 )
 slow='next selftest bench debug'
-further_down='view merge hunt batch appeal'
+further_down='view merge hunt batch term appeal'
 # "mutants" runs only the patches that it names, and "build" only loads.
 runs_no_solution='labs new list flags explain handout autograder rubric build gather similar
     mutants lincheck datadriven doctor version help'
@@ -160,6 +160,13 @@ typed "$lab" batch class $service --lab kvraft --seeds 1 -o grades
 reports_name grades/reports/ada 'the submission on the reference Raft'
 shows 0 '^code: the submission on the reference Raft$' \
     appeal grades/reports/ada/student/case-*.tar --batch grades
+
+"$lab" new --course staff >/dev/null && mkdir staff/uploads/kvraft && cp -R class/ada staff/uploads/kvraft
+echo "{\"seeds\": 1, \"parts\": [{\"name\": \"3A\", \"tests\": [{\"test\": \"$service\"}]}]}" >staff/kv.json
+jq '.labs = {kvraft: "kv.json"}' staff/course.json >course.new && mv course.new staff/course.json
+typed "$lab" term staff
+reports_name staff/grades/kvraft/reports/ada 'the submission on the reference Raft'
+rm -r staff
 
 typed "$lab" hunt --lab gossip --seeds 1 --junit hunt.xml -o hunted
 names 'the reference service'

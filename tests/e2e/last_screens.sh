@@ -46,7 +46,7 @@ done <<<"$table"
 
 # These run no solution's tests, end with a verdict that needs no further command, or are interactive.
 others='appeal autograder batch bench cluster datadriven debug doctor explain flags gather handout help labs lincheck list'
-others+=' mutants new play rubric selftest similar version view'
+others+=' mutants new play rubric selftest similar term version view'
 holds 'each command is in the table, or is known not to need it' diff \
     <("$lab" help | sed -n 's/^  \([a-z]*\)  .*/\1/p' | sort) \
     <({ cut -d'|' -f4 <<<"$table" | cut -d' ' -f1 && tr ' ' '\n' <<<"$others"; } | grep . | sort)

@@ -251,7 +251,7 @@ static bool give_time(struct reading *r, const char *part, char *cell)
 
     time_t when;
     bool ok = reading_time(r, text, &when);
-    if (ok && tag && tag_fits(tag, student)) {
+    if (ok && tag && student && tag_fits(tag, student)) {
         standing_set(student->standing, "submitted", part, when);
         json_object_set_new(r->given, confirmed, json_true());
         student->is_confirmed = true;

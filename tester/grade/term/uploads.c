@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/grade/class/download.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/upload_tree.h"
@@ -206,6 +207,7 @@ static bool claim(const struct reading *r, struct claims *claims,
         return true;
     }
 
+    LAB_ASSERT(claims->at);
     struct claim *old = &claims->at[json_integer_value(number)];
     if (old->download == new.download) {
         return true;

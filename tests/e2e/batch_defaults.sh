@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# sanitized: yes
 # guards: grades
 # covers: tester/cli/batch_* tester/cli/cmd_batch.c tester/cli/cmd_appeal.c tester/grade/kept_rubric.*
 # covers: tester/grade/class/resubmissions.* tester/grade/class/records.* tester/grade/class/upload_tree.*

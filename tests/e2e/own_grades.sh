@@ -100,6 +100,8 @@ json_has $report '.score == 69'
 mkdir canvas && cp "$cases/unsafe/abd.c" canvas/one_101_901_abd.c
 batch=(batch canvas "${course[@]}" --out sent)
 shows 0 '^1 graded' "${batch[@]}"
+cp sent/reports/*/student/report.json whole.json
 truncate -s 100 sent/reports/*/student/report.json
-shows 2 'student/report.json is damaged' "${batch[@]}"
+shows 0 '^0 graded, 1 kept' "${batch[@]}"
+holds 'a damaged report is written again' cmp whole.json sent/reports/*/student/report.json
 facts_end

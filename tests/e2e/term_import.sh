@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# sanitized: yes
 # covers: tester/grade/term tester/grade/revision.* tester/cli/cmd_term.c tests/releases/stored tests/releases/terms
 # needs: stored-samples
 # thorough-needs: deps-clang

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# sanitized: yes
 # covers: tester/grade/term tester/cli/cmd_term.c tester/grade/class tester/grade/standing.*
 # covers: tests/support/term_people.py tests/e2e/failing_batch.c
 #

@@ -97,19 +97,22 @@ static char *sources_of(const json_t *deadline, const json_t *claim,
 static bool recall_deadline(const struct term *term, const struct due *due,
                             const json_t *claim, struct options *options)
 {
+    /* The options borrow these until the program ends. */
     static uint64_t first_seeds[2];
-    static char *out, *sources;
+    static char *out, *sources, *rubric;
+    static json_t *definition;
     out = term_record_of(term, due);
     sources = sources_of(due->recorded, claim, out);
+    rubric = kept_rubric_path(out, member_text(claim, "rubric_hash"));
+    definition = revision_definition(&term->course, due->lab);
 
     options->grade.batch = out;
     options->grade.lab = due->lab;
-    options->grade.kept_rubric =
-        kept_rubric_path(out, member_text(claim, "rubric_hash"));
+    options->grade.kept_rubric = rubric;
     options->grade.names_recalled = true;
     options->name_count = 1;
     options->term.deadline = due->name;
-    options->term.definition = revision_definition(&term->course, due->lab);
+    options->term.definition = definition;
     options->impl = options->impl || !sources[0] ? options->impl : sources;
     return due_terms_recall(due->recorded, first_seeds, options);
 }

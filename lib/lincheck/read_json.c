@@ -256,6 +256,11 @@ static bool take_value(struct json_reader *json)
 static bool take_time(struct json_reader *json, enum field field, int64_t *to)
 {
     *to = json_integer_value(json->field[field]);
+    if (field == RETURN && *to == INT64_MAX) {
+        return reader_fail(json->reader, json->line,
+                           "\"return\" is too large; for a call that never "
+                           "returned, leave out \"return\"");
+    }
     return (json_is_integer(json->field[field]) && *to < INT64_MAX) ||
            wrong(json, field, "a whole number below 2^63 - 1");
 }

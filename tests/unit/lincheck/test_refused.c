@@ -311,7 +311,8 @@ START_TEST(wrong_values_of_json_are_refused)
          "h:2: \"return\" is not a whole number below 2^63 - 1"},
         {KV "{\"call\": 1, \"return\": 9223372036854775807, \"f\": \"put\", "
             "\"key\": \"x\", \"value\": \"\"}",
-         "h:2: \"return\" is not a whole number below 2^63 - 1"},
+         "h:2: \"return\" is too large; for a call that never returned, leave "
+         "out \"return\""},
         {KV "{\"call\": 1, \"return\": 9223372036854775808, \"f\": \"put\", "
             "\"key\": \"x\", \"value\": \"\"}",
          "h:2: too big integer near "

@@ -60,6 +60,7 @@ static void note_unread(struct witness *w, const struct labrpc_event *rpc,
         return;
     }
     put_unread(&(struct text){why, why + sizeof(why)}, rpc);
+    w->lacks_names = true;
     if (only_log) {
         memcpy(w->unread[OF_LOG], why, CLAIM_BYTES);
     } else {

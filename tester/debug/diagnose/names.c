@@ -17,6 +17,7 @@ struct proposal {
     struct text text;
     bool is_for_trial; /* by guess.c, and not for the author to paste */
     bool has_new, has_open, has_packed;
+    bool names_messages, names_saves; /* what its new pairs are about */
 };
 
 static void propose(struct proposal *to, const char *own, const char *paper)
@@ -29,15 +30,6 @@ static void propose(struct proposal *to, const char *own, const char *paper)
         to->has_new = true;
         to->has_open |= paper[0] == '?';
     }
-}
-
-static size_t count_kind(struct record_type *type, enum record_kind kind)
-{
-    size_t count = 0;
-    for (size_t i = 0; record_member(type, i).name; i++) {
-        count += record_member(type, i).kind == kind;
-    }
-    return count;
 }
 
 static bool says_no(const char *name)
@@ -85,13 +77,13 @@ static void propose_fields(struct proposal *to, struct record_type *type,
     /* No name can stand for a field that the record does not have. */
     if (unknown_numbers(&layout) <
         __builtin_popcount(missing(&layout) & NUMBERS)) {
-        to->has_packed |= count_kind(type, RECORD_BYTES) > 0 &&
+        to->has_packed |= record_count_kind(type, RECORD_BYTES) > 0 &&
                           layout.count == 1 && form != ENTRY;
         return;
     }
     unsigned sought = numbers_sought(&layout, also);
     bool wants_flag = !has(&layout, FLAG) &&
-                      count_kind(type, RECORD_BOOL) == 1 &&
+                      record_count_kind(type, RECORD_BOOL) == 1 &&
                       (form == BALLOT || form == RECEIPT || form == INSTALLED);
     bool reads_all = form == VOTE || form == APPEND || form == SNAPSHOT ||
                      (form == INSTALLED && !has(&layout, FLAG) && !wants_flag);
@@ -125,9 +117,9 @@ static void propose_fields(struct proposal *to, struct record_type *type,
 /* What a method looks like, whatever its name. */
 static enum request_kind shape_of(const struct labrpc_method *method)
 {
-    bool has_list = count_kind(method->args, RECORD_LIST) > 0;
-    bool has_bytes = count_kind(method->args, RECORD_BYTES) > 0;
-    bool answers = count_kind(method->reply, RECORD_BOOL) > 0;
+    bool has_list = record_count_kind(method->args, RECORD_LIST) > 0;
+    bool has_bytes = record_count_kind(method->args, RECORD_BYTES) > 0;
+    bool answers = record_count_kind(method->reply, RECORD_BOOL) > 0;
     if (!record_member(method->args, 2).name || (has_list && has_bytes) ||
         !record_member(method->reply, !has_bytes).name) {
         return ASKS_OTHER;
@@ -177,8 +169,8 @@ likely_saved(const struct labrpc_method *const *methods)
     struct record_type *found = NULL, *any = (*methods)->args;
     for (struct record_type *const *type = any->first; type < any->last;
          type++) {
-        bool fits =
-            count_kind(*type, RECORD_LIST) == 1 && record_member(*type, 2).name;
+        bool fits = record_count_kind(*type, RECORD_LIST) == 1 &&
+                    record_member(*type, 2).name;
         for (size_t i = 0; methods[i]; i++) {
             fits &= strcmp(methods[i]->args->name, (*type)->name) != 0;
         }
@@ -214,6 +206,9 @@ static const char *propose_all(const struct witness *w, struct proposal *to)
     for (size_t i = 0; methods[i]; i++) {
         propose_method(to, methods, methods[i]);
     }
+    to->names_messages = to->has_new;
+
+    const char *of_messages = to->text.at;
     struct record_type *saved =
         w->format.type ? w->format.type : likely_saved(methods);
     if (saved) {
@@ -223,6 +218,7 @@ static const char *propose_all(const struct witness *w, struct proposal *to)
                            ? BIT(INDEX) | BIT(INDEX_TERM)
                            : 0);
     }
+    to->names_saves = to->text.at > of_messages;
     return new_pairs;
 }
 
@@ -246,10 +242,18 @@ void put_proposal(const struct witness *w, struct text *text,
         text_put(text,
                  "a message that is packed into bytes cannot be checked\n");
     }
-    if (to.has_new) {
+
+    /* No name turns on a check that is off for another reason. */
+    bool messages = to.names_messages && w->lacks_names;
+    bool saves =
+        to.names_saves && !knows(w, OF_SAVES) && !w->lab->queues_writes;
+    if (messages || saves) {
         text_put(text,
-                 "to turn these checks on, %s this guess%s and %s: "
+                 "to check %s, %s this guess%s and %s: "
                  "RAFT_NAMES(\"%.*s\");\n",
+                 !saves      ? "the messages"
+                 : !messages ? "the saved state"
+                             : "the messages and the saved state",
                  to.has_open ? "complete" : "check",
                  to.has_open ? " (docs/messages.md)" : "",
                  before[0] ? "replace your line" : "add it to your code",

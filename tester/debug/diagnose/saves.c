@@ -406,8 +406,7 @@ static void note_unread(struct witness *w, bool lacks_base)
     } else if (w->format.type) {
         text_put(&text, "it is not one %s record", w->format.type->name);
     } else {
-        text_put(&text, "no single record has the fields `current_term`, "
-                        "`voted_for` and a LIST of entries with a `term`");
+        put_disk_gaps(&text, w->lab->servers[0].impl.rpcs);
     }
 }
 

@@ -244,6 +244,7 @@ struct witness {
     bool reports_log; /* lab_state() has been given a last index */
     bool unsteady;    /* the test has slowed a server down */
     char unread[TOPICS][CLAIM_BYTES]; /* why a topic is not known; "": it is */
+    bool lacks_names; /* an unread message is among those reasons */
 
     struct disk_format format;
     uint64_t bytes_read; /* of saved states */

@@ -243,6 +243,15 @@ void put_unread(struct text *text, const struct labrpc_event *rpc)
 
 /* ---- The saved state ----------------------------------------------------*/
 
+size_t record_count_kind(struct record_type *type, enum record_kind kind)
+{
+    size_t count = 0;
+    for (size_t i = 0; record_member(type, i).name; i++) {
+        count += record_member(type, i).kind == kind;
+    }
+    return count;
+}
+
 struct record_type *find_disk_type(const struct labrpc_method *const *methods)
 {
     struct record_type *found = NULL;
@@ -260,6 +269,33 @@ struct record_type *find_disk_type(const struct labrpc_method *const *methods)
         }
     }
     return found;
+}
+
+void put_disk_gaps(struct text *text,
+                   const struct labrpc_method *const *methods)
+{
+    const char *fitting = NULL, *with_lists = NULL;
+    struct record_type *any = methods && *methods ? (*methods)->args : NULL;
+
+    for (size_t i = 0; any && any->first + i < any->last; i++) {
+        struct record_type *type = any->first[i];
+        const struct layout *layout = layout_of(type, SAVED);
+        if (!missing(layout) && !missing(entry_layout(layout))) {
+            fitting = type->name;
+        } else if (has(layout, TERM) && has(layout, CANDIDATE) &&
+                   record_count_kind(type, RECORD_LIST) > 1) {
+            with_lists = type->name;
+        }
+    }
+
+    if (fitting) {
+        text_put(text, "both %s and another record have its fields", fitting);
+    } else if (with_lists) {
+        text_put(text, "the record %s has more than one LIST", with_lists);
+    } else {
+        text_put(text, "no record has the fields `current_term`, `voted_for` "
+                       "and a LIST of entries with a `term`");
+    }
 }
 
 void read_disk(struct disk *disk, struct disk_format *format,

@@ -6,6 +6,7 @@
 #ifndef TESTER_DEBUG_VIEW_READING_H
 #define TESTER_DEBUG_VIEW_READING_H
 
+#include "base/record_fields.h"
 #include "base/text.h"
 #include "labrpc/labrpc.h"
 #include "labrpc/observe.h"
@@ -89,9 +90,16 @@ struct disk_format {
     bool placeholder;         /* the log begins with an entry for index base */
 };
 
+/* How many members of that kind a record has. */
+size_t record_count_kind(struct record_type *type, enum record_kind kind);
+
 /* Find the record with a term, a vote and a log in the plug-in of these
  * methods. NULL: it has none, or two that differ. */
 struct record_type *find_disk_type(const struct labrpc_method *const *methods);
+
+/* If that has found none: add a clause that says why. */
+void put_disk_gaps(struct text *text,
+                   const struct labrpc_method *const *methods);
 
 void read_disk(struct disk *disk, struct disk_format *format,
                struct bytes state);

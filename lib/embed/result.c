@@ -250,6 +250,14 @@ struct raftlab_result result_of_run(const struct ended_run *ended)
     if (judged.outcome == RAFTLAB_FAILED && !ended->options->real) {
         put_tape(&text, ended, &result);
     }
+
+    /* Those checks are about Raft, and the reference is not under test. */
+    char *unchecked = gaps_unchecked_text(&ended->lab->verdict->gaps);
+    if (judged.outcome == RAFTLAB_PASSED && result.has_own_raft && unchecked) {
+        text_put(&text, "\nnot checked: %s", unchecked);
+    }
+    free(unchecked);
+
     result.warnings = put_warnings(&text, ended, judged.outcome);
     return result;
 }

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/cluster/scenario/format/rotated.h"
 #include "tester/cluster/scenario/steered/premise.h"
 #include "tester/labs/registry.h"
 #include "tester/run/report/print_replay.h"
@@ -16,23 +15,10 @@
 #include "tester/run/setup/kept_scenario.h"
 #include "tester/run/setup/policy.h"
 #include "tester/run/setup/selection.h"
+#include "tester/suite/timeline_rows.h"
 #include "tester/util/text.h"
 
 /* ---- Playing a file ------------------------------------------------------*/
-
-static void print_scenario(const struct lab_test *test,
-                           const struct options *options)
-{
-    const struct scenario *scenario = scenario_at(test, options->seed);
-    puts(test->title);
-    for (size_t i = 0; i < scenario->count; i++) {
-        step_print(&scenario->steps[i], i + 1, stdout);
-    }
-    if (test->rotates && options->seeds > 1) {
-        puts("each further seed passes each role to the next server");
-    }
-    fflush(stdout);
-}
 
 static int run_file(const struct options *given)
 {
@@ -61,9 +47,7 @@ static int run_file(const struct options *given)
                        (scenario_has(test->scenario, DO_LOAD) ||
                         scenario_has(test->scenario, DO_DEMAND)) &&
                        !options.log_topics;
-    if (!options.timeline || options.seeds > 1) {
-        print_scenario(test, &options);
-    }
+    options.lists_steps = !options.timeline || options.seeds > 1;
     int status = cmd_test(&options);
     if (status == STATUS_PASSED && options.seeds < needed) {
         printf("this pass proves little, because the scenario needs %" PRIu64
@@ -137,7 +121,7 @@ static bool check_time_limit(int limit_s, const struct scenario *scenario)
 }
 
 /* The file has the seed and the policy, and the command adds what it lacks. */
-static bool save(const struct options *options, struct scenario *scenario)
+static bool save(struct options *options, struct scenario *scenario)
 {
     const char *path = options->output_path;
     if (!text_ends_with(path, ".json")) {
@@ -151,9 +135,16 @@ static bool save(const struct options *options, struct scenario *scenario)
         return false;
     }
 
-    fputs("saved: ", stdout);
-    print_command(options, "run", path, &options->seed, stdout);
-    putchar('\n');
+    char *line = NULL;
+    FILE *to = text_stream(&line, NULL);
+    fputs("saved: ", to);
+    print_command(options, "run", path, &options->seed, to);
+    fputc('\n', to);
+    fclose(to);
+
+    fputs(line, stdout);
+    options->rows_above = timeline_height(line);
+    free(line);
     return true;
 }
 

@@ -10,10 +10,12 @@
 #include "tester/run/report/causes.h"
 #include "tester/run/report/coverage.h"
 #include "tester/run/report/findings.h"
+#include "tester/run/report/passes.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/suite/closing.h"
 #include "tester/suite/second_runs.h"
+#include "tester/suite/step_list.h"
 #include "tester/suite/timeline.h"
 
 static bool many_seeds(const struct suite *suite)
@@ -38,6 +40,9 @@ static bool is_heading_late(const struct suite *suite)
 
 static void heading(struct suite *suite)
 {
+    if (suite->options->lists_steps) {
+        step_list_print(suite);
+    }
     if (!is_heading_late(suite)) {
         print_heading(suite);
     }
@@ -163,6 +168,9 @@ static void print_left_out(const struct suite *suite)
     if (unchecked) {
         printf("not checked: %s\n", unchecked);
     }
+    for (size_t i = 0; i < suite->results.test_count; i++) {
+        passes_print_gaps(&suite->results.tests[i], suite->options->verbose);
+    }
     if (suite->results.not_run > 0 && !suite->options->fail_fast) {
         printf("%" PRIu64
                " runs were skipped, because too many earlier ones hung or "
@@ -222,24 +230,38 @@ static void all_ended(struct suite *suite)
 
 /* ---- With --brief -------------------------------------------------------*/
 
+static bool plays_scenario(const struct options *options)
+{
+    return options->timeline || options->lists_steps;
+}
+
 static void brief_test_ended(struct suite *suite, const struct tally *result)
 {
     enum { SUMMARY_ROWS = 2 }; /* the code that ran, and the count of runs */
-    if (!suite->options->timeline) {
+    const struct options *options = suite->options;
+
+    if (!plays_scenario(options)) {
         table_brief(&suite->table, result);
     } else if (result->detailed) {
         suite->rows_kept =
-            SUMMARY_ROWS +
-            timeline_print(suite, result, TIMELINE_ABOVE_FAILURE);
+            options->rows_above + SUMMARY_ROWS +
+            (options->timeline
+                 ? timeline_print(suite, result, TIMELINE_ABOVE_FAILURE)
+                 : step_list_print_end(result));
     } else {
+        heading(suite);
         print_result(suite, result);
     }
 }
 
+/* A failing scenario needs the whole screen, and its next command is another.
+ */
 static void brief_all_ended(struct suite *suite)
 {
     print_left_out(suite);
-    print_where_output_is(suite);
+    if (!plays_scenario(suite->options) || !suite_first_failed(suite)) {
+        print_where_output_is(suite);
+    }
 }
 
 /* Without --brief, the passing runs of ordinary tests are not checked. */
@@ -253,12 +275,12 @@ static void closing(struct suite *suite)
     }
 }
 
-/* A timeline must not scroll off a terminal. An option that asks for more
+/* A scenario must not scroll off a terminal. An option that asks for more
  * output outweighs that, and --brief. */
 static bool fits_a_screen(const struct options *options)
 {
-    bool is_wanted =
-        options->brief || (options->timeline && look_now(options).terminal);
+    bool is_wanted = options->brief ||
+                     (plays_scenario(options) && look_now(options).terminal);
     return is_wanted && !options->verbose && !options->log_topics &&
            !options->explain_path && !options->coverage && !options->explore &&
            !options->real;

@@ -97,7 +97,8 @@ const struct option_row run_options[] = OPT_LIST(
     OPT_ALSO(check_options), OPT_ALSO(state_option),
     OPT_FLAG("--require-optional", settings.requires_optional,
              "as in a grade, fail a test that needs an optional feature which "
-             "the Raft lacks"),
+             "the Raft lacks, and give a scenario only the checks that it asks "
+             "for"),
     OPT_FLAG(
         "--small-storms", settings.small_storms,
         "as in a hunt, report a message storm at a tenth of the usual limit"),

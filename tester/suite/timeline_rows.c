@@ -18,7 +18,8 @@ struct layout {
     const char *heading;
     struct row *rows;
     size_t count;
-    size_t omitted; /* events before the first row */
+    size_t first;   /* the row of the first event */
+    size_t omitted; /* events before that row */
     size_t room;    /* on the terminal */
 };
 
@@ -28,13 +29,13 @@ static char *text_of_layout(const struct layout *layout)
     char *text = NULL;
     FILE *to = text_stream(&text, NULL);
     fprintf(to, "%9s  %7s  %s\n", "time", "applied", layout->heading);
-    if (layout->omitted > 0) {
-        fprintf(to, "%20s(%zu earlier events; --verbose shows all)\n", "",
-                layout->omitted);
-    }
 
     for (size_t i = 0; i < layout->count; i++) {
         const struct row *row = &layout->rows[i];
+        if (i == layout->first && layout->omitted > 0) {
+            fprintf(to, "%20s(%zu earlier events; --verbose shows all)\n", "",
+                    layout->omitted);
+        }
         fprintf(to, "%7.3f s  %7" PRIu64 "  %s", (double)row->at / 1e9,
                 row->applied, row->text);
         if (row->hides > 0) {
@@ -47,11 +48,23 @@ static char *text_of_layout(const struct layout *layout)
     return text;
 }
 
+size_t timeline_height(const char *text)
+{
+    size_t width = terminal_width();
+    return terminal_rows(text, width > 0 ? width : USUAL_WIDTH);
+}
+
+size_t timeline_room(enum timeline_size size)
+{
+    size_t height = terminal_height(STDOUT_FILENO);
+    return (height > USUAL_HEIGHT ? height : USUAL_HEIGHT) -
+           (size == TIMELINE_SHORT ? FOR_VERDICT : FOR_FAILURE);
+}
+
 static size_t height_of(const struct layout *layout)
 {
     char *text = text_of_layout(layout);
-    size_t width = terminal_width();
-    size_t height = terminal_rows(text, width > 0 ? width : USUAL_WIDTH);
+    size_t height = timeline_height(text);
     free(text);
     return height;
 }
@@ -109,20 +122,18 @@ static void shorten(struct layout *layout, enum timeline_size size)
     merge(layout, ROW_LEADER, false);
     merge(layout, ROW_SNAPSHOT, true);
 
-    while (size == TIMELINE_ABOVE_FAILURE && layout->count > 1 &&
-           is_too_long(layout)) {
-        layout->omitted += 1 + (size_t)layout->rows[0].hides;
-        remove_row(layout, 0);
+    while (size == TIMELINE_ABOVE_FAILURE &&
+           layout->count > layout->first + 1 && is_too_long(layout)) {
+        layout->omitted += 1 + (size_t)layout->rows[layout->first].hides;
+        remove_row(layout, layout->first);
     }
 }
 
 size_t timeline_rows_print(struct row *rows, size_t count, const char *heading,
                            enum timeline_size size)
 {
-    struct layout layout = {heading, rows, .count = count};
-    size_t height = terminal_height(STDOUT_FILENO);
-    layout.room = (height > USUAL_HEIGHT ? height : USUAL_HEIGHT) -
-                  (size == TIMELINE_SHORT ? FOR_VERDICT : FOR_FAILURE);
+    struct layout layout = {heading, rows, count, .room = timeline_room(size)};
+    layout.first = count > 0 && rows[0].kind == ROW_CHOICE;
     if (size != TIMELINE_WHOLE) {
         shorten(&layout, size);
     }

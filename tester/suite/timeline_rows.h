@@ -12,12 +12,23 @@ enum timeline_size {
 };
 
 struct row {
-    enum row_kind { ROW_FAULT, ROW_LEADER, ROW_SNAPSHOT, ROW_COMMIT } kind;
+    enum row_kind {
+        ROW_CHOICE, /* of the seed; only the first row, which always stays */
+        ROW_FAULT,
+        ROW_LEADER,
+        ROW_SNAPSHOT,
+        ROW_COMMIT
+    } kind;
     sim_ns at;
     uint64_t applied;
     int hides; /* earlier rows of its kind that were left out */
     char text[200];
 };
+
+/* The rows of the terminal that this size allows, and those that a text takes.
+ */
+size_t timeline_room(enum timeline_size size);
+size_t timeline_height(const char *text);
 
 /* Print them below a heading, and return the rows that this took on the
  * terminal. It changes the array, which stays the caller's. */

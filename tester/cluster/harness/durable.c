@@ -14,13 +14,27 @@
 void watch_saves(struct cluster *c)
 {
     tell_step("watch_saves", -1, NO_ARGS);
-    c->lab->durable.watched = !c->lab->test->service &&
-                              lab_test_saving(c->lab->test) != SAVING_OPTIONAL;
+    c->lab->durable.watched |= !c->lab->test->service &&
+                               lab_test_saving(c->lab->test) != SAVING_OPTIONAL;
 }
 
-static uint64_t last_value(const struct lab *lab)
+void watch_all_saves(struct cluster *c)
 {
-    return oracle_command(lab->oracle, lab->durable.index).value;
+    struct lab *lab = c->lab;
+    tell_step("watch_all_saves", -1, NO_ARGS);
+
+    lab->durable.watched = lab_test_saving(lab->test) != SAVING_OPTIONAL;
+    if (!lab->durable.watched) {
+        gaps_add_unchecked(&lab->verdict->gaps, UNCHECKED_SAVING_OPTIONAL);
+    }
+}
+
+/* A service's commands have no names. */
+static struct command_name last_name(const struct lab *lab)
+{
+    uint64_t value = oracle_command(lab->oracle, lab->durable.index).value;
+    return lab->test->service ? (struct command_name){.text = "a command"}
+                              : oracle_name(lab->oracle, value);
 }
 
 /* A program's snapshots need not contain its commands. */
@@ -61,10 +75,18 @@ void durable_applied(struct lab *lab, int server, struct bytes command)
         return;
     }
 
-    command.size = command.size < COMMAND_BYTES ? command.size : COMMAND_BYTES;
+    /* The commands of a service tend to begin alike. */
+    bool is_of_service = lab->test->service != 0;
+    if (!is_of_service && command.size > COMMAND_BYTES) {
+        command.size = COMMAND_BYTES;
+    }
     durable->index = oracle_highest(lab->oracle);
     durable->holders = 0;
+    if (command.size == 0) {
+        return; /* a service's no-op */
+    }
     if (lab->test->driven && !can_follow(lab, server, command)) {
+        gaps_add_unchecked(&lab->verdict->gaps, UNCHECKED_UNSEARCHABLE);
         return;
     }
 
@@ -74,13 +96,15 @@ void durable_applied(struct lab *lab, int server, struct bytes command)
         look_at(lab, i);
     }
     int count = __builtin_popcount(durable->holders);
-    if (count > 0 &&
-        !oracle_is_quorum(lab->oracle, durable->holders, durable->index)) {
+    if (count == 0) {
+        gaps_add_unchecked(&lab->verdict->gaps, UNCHECKED_NOT_SAVED);
+    } else if (!oracle_is_quorum(lab->oracle, durable->holders,
+                                 durable->index)) {
         snprintf(text, sizeof(text),
                  "server %d applied %s at index %" PRIu64
                  ", but it is in the saved state of only %d of %d servers",
-                 server, oracle_name(lab->oracle, last_value(lab)).text,
-                 durable->index, count, lab->count);
+                 server, last_name(lab).text, durable->index, count,
+                 lab->count);
         lab_fail(lab, "no commit without a majority", text);
     }
 }
@@ -92,6 +116,13 @@ void durable_saved(struct lab *lab, int server)
     if (durable->holders == 0 || server < 0 || lab->body_done) {
         return;
     }
+
+    /* A service's snapshot may now hold the command, and cannot be read. */
+    if (lab->groups[0].snapshot_most >= durable->index) {
+        durable->holders = 0;
+        return;
+    }
+
     look_at(lab, server);
     int count = __builtin_popcount(durable->holders);
     if (!oracle_is_quorum(lab->oracle, durable->holders, durable->index)) {
@@ -99,8 +130,8 @@ void durable_saved(struct lab *lab, int server)
                  "%s was applied at index %" PRIu64
                  ", but server %d has now removed it from its saved state, "
                  "which leaves it on %d of %d servers",
-                 oracle_name(lab->oracle, last_value(lab)).text, durable->index,
-                 server, count, lab->count);
+                 last_name(lab).text, durable->index, server, count,
+                 lab->count);
         lab_fail(lab, "no committed command is lost", text);
     }
 }

@@ -112,6 +112,12 @@ INTERPOSED void raft_snapshot(struct raft *rf, uint64_t index,
     door_act(DOOR_RAFT_SNAPSHOT);
     log_bound_restart(server);
 
+    sim_enter(&mutex);
+    if (index > server->group->snapshot_most) {
+        server->group->snapshot_most = index;
+    }
+    sim_leave(&mutex);
+
     struct event_call event = {.function = "raft_snapshot",
                                .client = -1,
                                .index = index,

@@ -6,6 +6,8 @@
 
 #include "base/assert.h"
 #include "raftapi/service.h"
+#include "tester/cluster/harness/all_checks.h"
+#include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/faults.h"
 #include "tester/cluster/harness/flows.h"
 #include "tester/cluster/harness/observe.h"
@@ -142,6 +144,19 @@ static void end_real(struct lab *lab)
     }
 }
 
+/* The tests end when no handler has work left, so a solution need not expect
+ * any. A user's scenario may end at any moment. */
+static bool may_be_busy(struct lab *lab, const struct server *server)
+{
+    bool is_busy = server->save_ms > 0 || server->apply_delay > 0;
+    const struct client *at = lab->clients ? lab->clients->youngest : NULL;
+    for (; at; at = at->older) {
+        is_busy |= at->calls != NULL;
+    }
+    return is_busy && server_runs(server) && !lab->test->driven &&
+           has_all_checks(&(struct cluster){.lab = lab});
+}
+
 void lab_orderly_end(struct lab *lab)
 {
     LAB_ASSERT(!lab->body_done);
@@ -162,6 +177,12 @@ void lab_orderly_end(struct lab *lab)
     if (lab->test->driven) { /* whose limit may be shorter than this end */
         sim_extend_limit(2 * kill_limit);
     }
+
+    uint64_t busy = 0;
+    for (int i = 0; i < lab->count; i++) {
+        busy |= (uint64_t)may_be_busy(lab, &lab->servers[i]) << i;
+    }
+
     isolate(lab);
     if (sim_is_real()) {
         end_real(lab);
@@ -171,7 +192,8 @@ void lab_orderly_end(struct lab *lab)
     sim_sleep(HANDLERS_FINISH);
     for (int i = 0; i < lab->count; i++) {
         struct server *server = &lab->servers[i];
-        if (server->open_calls > 0) { /* raft_kill() would free their memory */
+        /* raft_kill() would free the memory that they use. */
+        if (server->open_calls > 0 || busy >> i & 1) {
             server_take_parts(server);
             sim_node_crash(server->node);
         } else if (server_runs(server)) {

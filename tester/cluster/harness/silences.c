@@ -44,6 +44,7 @@ struct watch {
 /* Of this run: a process has one. */
 static struct {
     struct cluster *c;
+    bool is_unasked;
     unsigned voters, excused;
     uint64_t last_call;
     struct watch servers[SERVERS_MOST];
@@ -110,7 +111,7 @@ static void check_election(int server)
             server,
             w->obsolete_at > w->quiet_since ? "only older terms" : "nobody",
             seconds(now - w->quiet_since), seconds(sim_now()), w->open_calls);
-    } else if (now - w->idle_since > election_most) {
+    } else if (now - w->idle_since > election_most && !known.is_unasked) {
         snprintf(text, sizeof(text),
                  "server %d started no election for %.1f s by its own clock, "
                  "while it heard only servers with outdated logs",
@@ -124,8 +125,8 @@ static void check_election(int server)
  * §5.4.1). With queued writes, a log may hold more than is saved. */
 static bool is_outdated(int from, int to)
 {
-    return known.committer > 0 && from != known.committer - 1 &&
-           !known.c->lab->queues_writes &&
+    return !known.is_unasked && known.committer > 0 &&
+           from != known.committer - 1 && !known.c->lab->queues_writes &&
            !has_stored(known.c, from, known.committed) &&
            has_stored(known.c, to, known.committed);
 }
@@ -237,9 +238,41 @@ static void see_rpc(const struct labrpc_event *rpc)
     }
 }
 
+/* The servers that this step keeps from running on time, or whose wall clock it
+ * moves, which R5 lets timers use. */
+static unsigned held_up_by(const struct event *event)
+{
+    switch (step_type_of(event->step.name)->kind) {
+    case STEP_SET_DISK:
+        return event->step.args[0].value > 0 ? SERVER(event->server) : 0;
+    case STEP_PAUSE:
+    case STEP_HOLD_AT:
+    case STEP_STEP_CLOCK:
+    case STEP_HOLD_DISK:
+    case STEP_FAIL_DISK:
+    case STEP_STALL_DISK:
+    case STEP_FLAKY_DISK:
+    case STEP_LABOUR_DISK:
+    case STEP_SHUT_DOWN:
+    case STEP_KILL:
+        return SERVER(event->server);
+    case STEP_PASS_TIME:
+        return ~0U;
+    default:
+        return 0;
+    }
+}
+
 static void hear(void *context, const struct event *event)
 {
     const struct lab *lab = context;
+    if (known.is_unasked && event->kind == EVENT_STEP) {
+        known.excused |= held_up_by(event);
+    } else if (known.is_unasked && event->kind == EVENT_STALL) {
+        known.excused = ~0U;
+        gaps_add_unchecked(&lab->verdict->gaps, UNCHECKED_TIMERS);
+    }
+
     if (event->server < 0 || event->server >= lab->count || lab->body_done) {
         return;
     }
@@ -263,7 +296,11 @@ static void hear(void *context, const struct event *event)
 
 void watch_silences(struct cluster *c)
 {
-    LAB_ASSERT(!known.c && c->lab->count <= SERVERS_MOST);
+    LAB_ASSERT(c->lab->count <= SERVERS_MOST);
+    if (known.c) {
+        return;
+    }
+
     known.c = c;
     known.voters = (unsigned)oracle_members(c->lab->oracle, 0).voters;
     if (__builtin_popcount(known.voters) == 1) {
@@ -273,6 +310,12 @@ void watch_silences(struct cluster *c)
         watch_of(i);
     }
     observe(hear, c->lab);
+}
+
+void watch_silences_unasked(struct cluster *c)
+{
+    known.is_unasked = !known.c;
+    watch_silences(c);
 }
 
 void silences_excuse(int server)

@@ -9,8 +9,12 @@
 
 #include "tester/cluster/harness/test.h"
 
-/* Begin to watch, once per run. */
+/* Begin to watch, unless that has been done. */
 void watch_silences(struct cluster *c);
+
+/* The same in a run with any faults, whose author has not asked for it. This
+ * excuses each server that a step holds up, and gives no warnings. */
+void watch_silences_unasked(struct cluster *c);
 
 /* Stop watching a server, such as one whose disk is slow. */
 void silences_excuse(int server);

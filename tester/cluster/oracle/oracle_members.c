@@ -125,6 +125,19 @@ static uint64_t everyone(struct raft_members members)
     return members.voters | members.learners;
 }
 
+unsigned oracle_sure_members(const struct oracle *oracle, uint64_t index)
+{
+    const struct changes *offered = &members_of(oracle)->offered;
+    uint64_t sure = everyone(oracle_members(oracle, index));
+
+    for (size_t i = 0; i < offered->count; i++) {
+        if (offered->list[i].index > index) {
+            sure &= everyone(offered->list[i].to);
+        }
+    }
+    return (unsigned)sure;
+}
+
 static void compare(struct change_size *least, struct raft_members from,
                     struct raft_members to)
 {

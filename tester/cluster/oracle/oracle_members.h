@@ -50,6 +50,10 @@ void oracle_change_answered(struct oracle *oracle, size_t offer,
 /* The members of the last change that was applied up to an index. */
 struct raft_members oracle_members(const struct oracle *oracle, uint64_t index);
 
+/* The voters and learners at that index whom no later change, applied or not,
+ * may have removed. A leader that has applied the index serves all of them. */
+unsigned oracle_sure_members(const struct oracle *oracle, uint64_t index);
+
 /* Do these servers contain a majority of some set of voters that a correct Raft
  * may count by at this index? */
 bool oracle_is_quorum(const struct oracle *oracle, unsigned servers,

@@ -151,6 +151,7 @@ static void open_and_play(const struct options *options, const char *cache,
         scenario_release(&scenario);
         return;
     }
+    scenario.checks_all = true;
     struct lab_test test =
         scenario_as_test(scenario_name, scenario_name, &scenario);
     if (solution_open(options, stamp, cache, &impl)) {

@@ -116,6 +116,24 @@ static void lighten_load(struct reducing *r, size_t i)
              lessen(r));
 }
 
+/* As the first step, it can then be removed like any other. */
+static void fix_delay(struct reducing *r)
+{
+    struct shrink_plan *plan = copy(r);
+    struct scenario_step delay = drawn_delay(&plan->head, plan->head.seed);
+    delay.at_ns = 1; /* 0 would mean untimed */
+    plan->head.draw_delay_ms = 0;
+
+    if (delay.delay.most_ms > 0) {
+        plan->count = 0;
+        plan_add(plan, delay);
+        for (size_t i = 0; i < r->own->plan.count; i++) {
+            plan_add(plan, r->own->plan.steps[i]);
+        }
+    }
+    take(r, r->own->failed);
+}
+
 /* What the seed has chosen is fixed, if the failure then is as frequent. */
 static void fix_choices(struct reducing *r)
 {
@@ -125,6 +143,9 @@ static void fix_choices(struct reducing *r)
                                         ? UNREACHABLE_HANGS
                                         : UNREACHABLE_FAILS;
         take(r, r->own->failed);
+    }
+    if (head->draw_delay_ms) {
+        fix_delay(r);
     }
     if (head->draw_snapshots) {
         copy(r)->head.draw_snapshots = false;
@@ -173,8 +194,11 @@ void own_steps_reduce(struct own_steps *own, struct prober *prober)
         return;
     }
 
-    own->before = prober->test->scenario->count;
+    size_t without_demands = own->plan.count;
     fix_choices(&r);
+    size_t added = own->plan.count - without_demands;
+    own->before = prober->test->scenario->count + added;
+
     remove_steps(&r, false);
     lessen_steps(&r);
     while (remove_steps(&r, true)) {

@@ -43,6 +43,7 @@ struct shrunk {
     bool unreduced;   /* a scenario whose last demand rests on all its steps */
     struct own_steps own; /* of a timed scenario */
     bool is_own;          /* the plan is that of `own` */
+    bool fails_earlier;   /* by a check that the test lacked */
     int failed, tried;    /* seeds of the plan */
     /* Of choose.h. The caller releases the texts, which the plan borrows. */
     struct scenario texts;
@@ -54,6 +55,10 @@ struct shrunk {
  * the actions that were left if they were not lifted, or else NULL. The caller
  * closes it, and shrunk->actions. */
 FILE *shrink(struct shrunk *shrunk, struct prober *prober, FILE *tape);
+
+/* A scenario file gets checks that the test lacked (harness/all_checks.h). If
+ * one of those fails first, make that the prober's key, and shrink for it. */
+void shrink_with_all_checks(struct shrunk *shrunk, struct prober *prober);
 
 /* The result, unless it is SHRUNK_NOT. */
 struct subject shrunk_subject(struct shrunk *shrunk);

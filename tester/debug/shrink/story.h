@@ -38,9 +38,10 @@ struct story {
     struct diagnosis part_diagnosis;
     struct variables part_variables;
     struct decisive decisive; /* of what is left, or else of the whole run */
-    bool any_test; /* the caller lets a scenario come from another test */
-    bool has_tape; /* STEM.tape was written */
-    char *again;   /* the command that plays what is left; NULL: none */
+    bool any_test;  /* the caller lets a scenario come from another test */
+    bool keeps_key; /* the caller knows the scenario by the first failure */
+    bool has_tape;  /* STEM.tape was written */
+    char *again;    /* the command that plays what is left; NULL: none */
 };
 
 /* Functions that return false have printed a line that says why. */

@@ -44,6 +44,7 @@ struct options options_to_repeat(const struct options *options,
     if (outcome->failure) {
         again.settings.branch = outcome->failure->branch;
         options_keep_needed(&again, outcome->failure->broken);
+        again.settings.requires_optional |= outcome->failure->is_as_graded;
     }
     return again;
 }

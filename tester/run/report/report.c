@@ -12,6 +12,7 @@
 #include "tester/run/cage/survey.h"
 #include "tester/run/report/coverage.h"
 #include "tester/run/report/findings.h"
+#include "tester/run/report/passes.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/text.h"
 
@@ -158,6 +159,7 @@ static json_t *test_row(const struct tally *result)
         }
         json_object_set_new(row, "figures", figures);
     }
+    passes_put_gaps(row, result);
     json_object_set_new(row, "runs", json_array());
     return row;
 }

@@ -89,6 +89,7 @@ void results_release(struct results *results)
             free(result->outcomes[k].notes);
         }
         own_memory_free(result->outcomes, outcomes_bytes(results));
+        free(result->gaps);
     }
     free(results->tests);
     *results = (struct results){.tests = NULL};
@@ -178,6 +179,7 @@ static struct failure *failure_of(const struct verdict *verdict)
     failure->file = clean_copy(verdict->file);
     failure->line = verdict->line;
     failure->scenario_step = verdict->scenario_step;
+    failure->is_as_graded = verdict->gaps.unchecked >> UNCHECKED_AS_GRADED & 1;
     bool blames = verdict->blamed > 0 && verdict->blamed <= VERDICT_SERVERS;
     failure->blamed = blames ? verdict->blamed - 1 : verdict->run.server;
     /* The clerks' node has a number, too, behind those of the servers. */
@@ -260,6 +262,15 @@ static void count_run(struct results *results, struct tally *result,
     }
 }
 
+static void add_gaps(struct tally *result, const struct gaps *gaps)
+{
+    if (result->gaps) {
+        gaps_merge(result->gaps, gaps);
+    } else {
+        result->gaps = memcpy(lab_xmalloc(sizeof(*gaps)), gaps, sizeof(*gaps));
+    }
+}
+
 void results_add(struct results *results, struct tally *result,
                  struct outcome *outcome, const struct verdict *verdict)
 {
@@ -291,6 +302,9 @@ void results_add(struct results *results, struct tally *result,
          outcome->seed < result->short_outages_seed)) {
         result->short_outages = verdict->stats.short_outages;
         result->short_outages_seed = outcome->seed;
+    }
+    if (verdict->kind == VERDICT_PASS && result->test->checks_all) {
+        add_gaps(result, &verdict->gaps);
     }
     if (verdict->kind == VERDICT_NOT_APPLICABLE) {
         outcome->failure = failure_of(verdict);

@@ -18,6 +18,7 @@ struct failure {
     char *file;                /* the step of the test; "" none */
     int line;
     int scenario_step;    /* from 1; 0: the test plays no scenario */
+    bool is_as_graded;    /* a scenario file had only the checks of a grade */
     int server;           /* where the run ended; -1: the tester */
     int blamed;           /* the server that the rule names, or else that one */
     char *thread, *where; /* the place in the code under test; "" unknown */
@@ -70,6 +71,7 @@ struct tally {
     uint64_t figures_seed;
     struct short_outages short_outages; /* likewise */
     uint64_t short_outages_seed;
+    struct gaps *gaps; /* of a scenario file's passes; owned; NULL: none yet */
     struct {
         uint64_t reached[64]; /* by the bit of the situation */
         uint64_t branches;

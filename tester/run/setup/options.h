@@ -49,6 +49,8 @@ struct options {
     bool replaying;      /* a failure need not say how to replay it */
     bool must_apply;     /* it is an error if no run was applicable */
     bool timeline;       /* show the events of the only or first failing run */
+    bool lists_steps;    /* show those of the only test, a scenario */
+    size_t rows_above;   /* that the command has printed before its suite */
     bool help;           /* --help: explain the command */
     const char *const *names; /* arguments that are no options; borrowed */
     int name_count;

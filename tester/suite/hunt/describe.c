@@ -289,7 +289,7 @@ static bool describe(struct description *t, double seconds)
     } else {
         ok = story_open(&story, &t->options, &t->hunt->impl,
                         cause->hunted->test, seconds);
-        story.any_test = true;
+        story.any_test = story.keeps_key = true;
         story.prober.examples = cause->examples;
         story.prober.example_count = cause->example_count;
         bool is_same = ok && key_equal(&story.first_key, &cause->key);

@@ -192,6 +192,10 @@ static const char *expect_objection(const struct scenario *scenario,
             return "this demand needs \"at_ns\" and a \"service\" with clerks, "
                    "and has no \"servers\"";
         }
+    } else if (step->what == EXPECT_NO_LAG) {
+        if (!is_timed(scenario) || step->for_ms > 0) {
+            return "this demand needs \"at_ns\", and has no \"for_ms\"";
+        }
     } else if ((step->with != 0 || step->for_ms > 0) &&
                (!is_timed(scenario) || step->what != EXPECT_COMMIT)) {
         return "leave out \"servers\" and \"for_ms\": they go with \"a "
@@ -212,6 +216,9 @@ static const char *timed_objection(const struct scenario *scenario,
          scenario->snapshot_every > 0 || scenario->max_raft_state > 0)) {
         return "leave out \"draw_snapshots\": it needs \"at_ns\", and no other "
                "key about snapshots";
+    }
+    if (scenario->draw_delay_ms && !is_timed(scenario)) {
+        return "leave out \"draw_delay_ms\": it needs \"at_ns\"";
     }
     if (!is_timed(scenario)) {
         return scenario->unreachable
@@ -383,11 +390,11 @@ const char *like_objection(const struct scenario *scenario,
 
 const char *key_objection(const char *name, bool is_like)
 {
-    static const char *const keys[2][12] = {
+    static const char *const keys[2][13] = {
         {"lab", "test_seed", "rotation", "then_ms", "first_groups"},
         {"groups", "clerks", "voters", "network", "watch_silences",
-         "no_snapshots", "draw_snapshots", "snapshot_every", "service",
-         "max_raft_state", "unreachable"}};
+         "no_snapshots", "draw_snapshots", "draw_delay_ms", "snapshot_every",
+         "service", "max_raft_state", "unreachable"}};
     for (const char *const *key = keys[is_like]; *key; key++) {
         if (strcmp(name, *key) == 0) {
             return is_like ? "leave it out: the test in \"like\" decides that"

@@ -91,6 +91,20 @@ static bool check_step(const struct reader *reader, const struct place *place)
     return check_time(reader, place);
 }
 
+/* The message for a step that only the other sort of scenario has. */
+static const char *step_is_foreign(enum scenario_kind kind)
+{
+    if (kind == LIKE_ERASE_DISK) {
+        return "Raft does not promise to survive an erased disk, so only a "
+               "scenario that is \"like\" a test on labapi/ has this step";
+    }
+    return kind < SCENARIO_KINDS
+               ? "a scenario with \"like\" does not have this step; 'raftlab "
+                 "help steps' lists those that it has"
+               : "only a scenario with \"like\" has this step; 'raftlab help "
+                 "steps' lists the steps of each kind";
+}
+
 /* Find the kind of a step, which says what its keys are. */
 static bool read_kind(const struct reader *reader, const struct place *place,
                       const json_t *from, int *kind)
@@ -106,6 +120,11 @@ static bool read_kind(const struct reader *reader, const struct place *place,
     for (*kind = first; word && *kind < end; ++*kind) {
         if (strcmp(word, step_table[*kind].word) == 0) {
             return true;
+        }
+    }
+    for (int i = 0; word && i < ALL_SCENARIO_KINDS; i++) {
+        if (strcmp(word, step_table[i].word) == 0) {
+            return refuse(reader, &key, "%s", step_is_foreign(i));
         }
     }
     for (int i = first; word && i < end; i++) {

@@ -79,6 +79,7 @@ enum expected {
     EXPECT_COMMIT,
     EXPECT_NO_NEW_LEADER,
     EXPECT_ANSWERS,
+    EXPECT_NO_LAG,
     EXPECTATIONS
 };
 
@@ -369,7 +370,8 @@ struct scenario {
     int rotation;                /* the server that plays that test's role 0 */
     int then_ms;                 /* the run goes on after the last step */
     uint32_t first_groups; /* of the first configuration; 0: none is made */
-    int patience_s; /* in no file: a search's own limit for a call; 0: none */
+    int patience_s;  /* in no file: a search's own limit for a call; 0: none */
+    bool checks_all; /* in no file: it is a user's own (harness/all_checks.h) */
     int servers_named; /* the highest number in a step, plus 1 */
     int seeds;         /* that it takes to trust a pass */
     int servers;       /* with groups: in each, and in the controller */
@@ -382,11 +384,12 @@ struct scenario {
         int latency_us[2]; /* of messages: least and most */
     } network;
     bool drops; /* timed form: be ready for "drop" steps, even without one */
-    bool watch_saves;             /* check that what was applied stays saved */
-    bool watch_silences;          /* check R5 throughout: harness/silences.h */
-    bool no_snapshots;            /* unless a step asks for one */
-    bool draw_snapshots;          /* the seed chooses their interval: drawn.h */
-    int snapshot_every;           /* entries, in place of 10 */
+    bool watch_saves;    /* check that what was applied stays saved */
+    bool watch_silences; /* check R5 throughout: harness/silences.h */
+    bool no_snapshots;   /* unless a step asks for one */
+    bool draw_snapshots; /* the seed chooses their interval: drawn.h */
+    int draw_delay_ms;   /* the seed chooses a delay of messages, up to this */
+    int snapshot_every;  /* entries, in place of 10 */
     enum unreachable unreachable; /* timed form */
     enum scenario_service service;
     int max_raft_state; /* bytes from which a service makes a snapshot */

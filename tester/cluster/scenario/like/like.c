@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "base/random.h"
+#include "tester/cluster/harness/all_checks.h"
 #include "tester/cluster/harness/clients/ctrler_calls.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/ownership.h"
@@ -19,10 +20,12 @@
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/cluster/harness/rsm_counter.h"
+#include "tester/cluster/harness/silences.h"
 #include "tester/cluster/rounds/rounds.h"
 #include "tester/cluster/scenario/like/like_effects.h"
 #include "tester/cluster/scenario/like/like_outage.h"
 #include "tester/cluster/scenario/like/like_shards.h"
+#include "tester/cluster/scenario/steered/laggards.h"
 #include "tester/cluster/scenario/steered/premise.h"
 #include "tester/cluster/scenario/steered/steer.h"
 
@@ -186,6 +189,7 @@ static void demand(struct cluster *c, const struct scenario_step *step)
     }
 
     premise_make(c, &play.made);
+    laggards_await(c);
     renew_time_limit(DEMAND_S);
     if (!premise_demand(c, &play.made, what, step->shard)) {
         like_not_played(c, step,
@@ -409,6 +413,7 @@ static void finish(struct cluster *c)
     c->lab->verdict->scenario_step = 0;
     history_check_rest(c);
     own_check_history();
+    silences_check(c);
     if (scenario->steps[0].kind == LIKE_EPISODE && !play.has_episode) {
         like_not_played(c, scenario->steps,
                         "the test has not called play_episode()");
@@ -428,6 +433,7 @@ static void play_like(struct cluster *c)
     if (scenario->watch_saves && !c->lab->test->service) {
         watch_saves(c);
     }
+    watch_all(c);
     if (scenario->drops || scenario_has(scenario, LIKE_FLOW)) {
         control_clients(c, CONTROLLED_CLIENTS_MAX);
     }
@@ -474,6 +480,7 @@ struct lab_test like_test(const char *name, const char *file,
     test.line = test.points = 0;
     test.random = test.hides = false;
     test.scenario = scenario;
+    test.checks_all = scenario->checks_all;
     test.like = scenario->test;
     test.rotates = false;
     test.rotation = scenario->rotation;

@@ -164,7 +164,6 @@ void like_check_effects(struct cluster *c)
             like_not_played(c, &scenario->steps[i], text);
         }
 
-        snprintf(text, sizeof(text), "step %zu: %s", i + 1, reasons[i]);
-        lab_note(c->lab, "a step without effect", text, text);
+        gaps_add_idle(&c->lab->verdict->gaps, i, reasons[i]);
     }
 }

@@ -21,7 +21,6 @@ enum {
     LIMIT_MS = 150000,
     MS_PER_ENTRY = 300,
     MS_PER_KIB = 1000,
-    LIMIT_MOST_MS = 1500000,
     CALL_MOST_MS = 7000,
     CALM_MS = 500,
     TRANSFER_MS = 2000,
@@ -116,7 +115,7 @@ static void end_holding(struct recovery *r)
 
 /* ---- Time ---------------------------------------------------------------*/
 
-static uint64_t time_limit_ms(const struct cluster *c)
+uint64_t catch_up_limit_ms(const struct cluster *c)
 {
     uint64_t entries = oracle_highest(c->lab->oracle), bytes = 0;
     for (int i = 0; i < server_count(c); i++) {
@@ -130,7 +129,7 @@ static uint64_t time_limit_ms(const struct cluster *c)
                                   ? bytes / COMMAND_BYTES
                                   : SCENARIO_BURST_MAX);
     uint64_t ms = LIMIT_MS + entries * MS_PER_ENTRY + bytes / 1024 * MS_PER_KIB;
-    return ms < LIMIT_MOST_MS ? ms : LIMIT_MOST_MS;
+    return ms < CATCH_UP_MOST_MS ? ms : CATCH_UP_MOST_MS;
 }
 
 static void begin_wait(struct recovery *r)
@@ -429,7 +428,7 @@ bool catch_up(struct cluster *c, const struct scenario_step *step)
     if (!oracle_suffices(c->lab->oracle, r.quorum, term)) {
         return false;
     }
-    r.limit_ms = time_limit_ms(c);
+    r.limit_ms = catch_up_limit_ms(c);
     let_run(&r);
     if (c->lab->test->service) {
         demand_of_service(&r);

@@ -14,4 +14,8 @@
  * flows are left running. */
 bool catch_up(struct cluster *c, const struct scenario_step *step);
 
+/* How long each of its waits may take, given what the servers have saved. */
+enum { CATCH_UP_MOST_MS = 1500000 };
+uint64_t catch_up_limit_ms(const struct cluster *c);
+
 #endif

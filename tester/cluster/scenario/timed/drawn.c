@@ -5,7 +5,7 @@
 #include "base/assert.h"
 #include "base/random.h"
 
-enum { SNAPSHOT_CHOICES = 6 };
+enum { SNAPSHOT_CHOICES = 6, DELAY_CHOICES = 3 };
 
 static int draw(uint64_t seed, const char *what, int bound)
 {
@@ -41,6 +41,19 @@ int drawn_pause_ms(const struct scenario_step *load, uint64_t seed)
         choices++;
     }
     return load->ms << draw(seed, "pause", choices);
+}
+
+/* Without a delay, votes hardly ever split, and hardly any message is under way
+ * when a fault begins. */
+struct scenario_step drawn_delay(const struct scenario *scenario, uint64_t seed)
+{
+    const int most = scenario->draw_delay_ms;
+    const int choices[DELAY_CHOICES] = {0, most / 5, most};
+
+    struct scenario_step step = {.kind = DO_DELAY};
+    step.delay.most_ms = choices[draw(seed, "delay", DELAY_CHOICES)];
+    step.delay.least_ms = step.delay.most_ms / 10;
+    return step;
 }
 
 bool drawn_calls_hang(const struct scenario *scenario, uint64_t seed)

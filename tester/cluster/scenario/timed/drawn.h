@@ -17,6 +17,11 @@ int drawn_state_bytes(uint64_t seed);
 /* The pause of a "load": its "ms", or one from there to its "most_ms". */
 int drawn_pause_ms(const struct scenario_step *load, uint64_t seed);
 
+/* With "draw_delay_ms": a "delay" for the whole run. Its most_ms is 0 for none.
+ */
+struct scenario_step drawn_delay(const struct scenario *scenario,
+                                 uint64_t seed);
+
 /* Does a call hang whose server is down or cut off? */
 bool drawn_calls_hang(const struct scenario *scenario, uint64_t seed);
 

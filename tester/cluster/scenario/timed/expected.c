@@ -9,6 +9,8 @@
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"
+#include "tester/cluster/scenario/steered/effects.h"
+#include "tester/cluster/scenario/steered/laggards.h"
 #include "tester/cluster/scenario/steered/steer.h"
 #include "tester/util/server_names.h"
 
@@ -25,6 +27,7 @@ static const sim_ns head_start = 100 * SIM_US;
 struct watch {
     size_t at;
     unsigned servers;
+    int leader; /* when the span began */
     sim_ns begins, ends;
     sim_ns within; /* the longest time without a commit, or an answer */
 };
@@ -88,6 +91,49 @@ static void watch_commits(struct cluster *c, void *argument)
 
     while (sim_now() + watch->within <= watch->ends) {
         await_commit(c, watch, sim_now() + watch->within);
+    }
+    free(watch);
+}
+
+/* ---- Lag -----------------------------------------------------------------*/
+
+/* Without a list of servers, the demand is about the members that run. */
+static unsigned find_laggards(struct cluster *c, const struct watch *watch,
+                              uint64_t index)
+{
+    unsigned servers = watch->servers;
+    for (int i = 0; watch->servers == 0 && i < server_count(c); i++) {
+        servers |= is_running(c, i) ? SERVER(i) : 0;
+    }
+    if (watch->servers == 0) {
+        servers &= oracle_sure_members(c->lab->oracle, index);
+    }
+    return laggards_among(c, servers, index);
+}
+
+static void watch_lag(struct cluster *c, void *argument)
+{
+    struct watch *watch = argument;
+    uint64_t index = oracle_results(c->lab->oracle, watch->leader).command;
+    if (index == 0) {
+        effects_skipped(c, watch->at, "the leader had applied no command");
+    }
+
+    /* A server that restarts after it has caught up has met the demand. */
+    unsigned met = 0, behind;
+    do {
+        met |= all_servers(c) & ~laggards_among(c, all_servers(c), index);
+        behind = find_laggards(c, watch, index) & ~met;
+    } while (wait_to_look(watch->ends));
+
+    if (behind != 0 && !is_waived) {
+        scenario_enter(c, watch->at);
+        cluster_fail(concerning(c, __builtin_ctz(behind)),
+                     "your demand to catch up",
+                     "%s had not applied index %" PRIu64 " by %.3f s, which "
+                     "the leader, server %d, had applied at %.3f s" OWN_DEMAND,
+                     names_of(behind).text, index, seconds(sim_now()),
+                     watch->leader, seconds(watch->begins));
     }
     free(watch);
 }
@@ -165,6 +211,11 @@ void expected_begin(struct cluster *c, const struct scenario_step *step,
         watch.begins + (sim_ns)expect_span_ms(step) * SIM_MS - head_start;
     last_end = watch.ends > last_end ? watch.ends : last_end;
 
+    if (step->what == EXPECT_NO_LAG) {
+        watch.leader = step->server;
+        start(c, watch_lag, watch);
+        return;
+    }
     if (step->what != EXPECT_NO_NEW_LEADER) {
         start(c, step->what == EXPECT_COMMIT ? watch_commits : watch_answers,
               watch);

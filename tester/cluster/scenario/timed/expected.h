@@ -8,7 +8,8 @@
 #include "tester/cluster/scenario/format/scenario.h"
 
 /* Begin an "expect" without aliases, which is step `at` of the scenario, from
- * 0. Threads of its own check it while the later steps are played. */
+ * 0. Threads of its own check it while the later steps are played. For "no
+ * lag", its `server` must be the leader. */
 void expected_begin(struct cluster *c, const struct scenario_step *step,
                     size_t at);
 

@@ -18,6 +18,10 @@ enum {
     /* A long run gets a lighter load, so that a server has no more to catch up
      * with than in the tests of the labs. */
     COMMANDS_USUAL = 500,
+    /* A round trip stays within what R25 lets a correct Raft expect. */
+    DRAWN_DELAY_MS = 50,
+    /* A user who sets a deadline has a local network in mind. */
+    DRAWN_DELAY_MS_WITH_DEADLINE = 10,
 };
 
 /* The times that this passes over are refused when their options are read. */
@@ -90,6 +94,17 @@ static bool read_unreachable(struct building *b, const char *text)
     return scenario->unreachable || building_refuse(b, "write fail or hang");
 }
 
+static void suit_delay_to_deadlines(struct scenario *scenario)
+{
+    for (size_t i = 0; i < scenario->count; i++) {
+        const struct scenario_step *step = &scenario->steps[i];
+        if (step->kind == DO_EXPECT && step->what != EXPECT_NO_NEW_LEADER &&
+            scenario->draw_delay_ms > 0) {
+            scenario->draw_delay_ms = DRAWN_DELAY_MS_WITH_DEADLINE;
+        }
+    }
+}
+
 static void add_load(struct building *b, int clerks)
 {
     struct scenario_step step = {DO_LOAD, .ms = b->load.pause_ms,
@@ -139,7 +154,8 @@ bool scenario_from_options(const struct fault_options *options,
         .servers = servers,
         .voters = lab == FOR_FULLRAFT ? (1U << servers) - 1 : 0,
         .service = services[lab],
-        .watch_saves = !services[lab],
+        .watch_saves = !services[lab], /* in case that it is graded */
+        .draw_delay_ms = DRAWN_DELAY_MS,
     };
     if (options->clerks > 0) {
         text_add(&scenario->title, " --clerks %d", options->clerks);
@@ -152,6 +168,7 @@ bool scenario_from_options(const struct fault_options *options,
         return false;
     }
 
+    suit_delay_to_deadlines(scenario);
     add_load(&b, options->clerks);
     building_add_step(
         &b, b.end_ms,

@@ -178,13 +178,26 @@ static void update(struct cluster *c, const struct scenario_step *step)
     }
 }
 
+static sim_ns end_of(const struct scenario_step *step)
+{
+    return step->for_ms > 0
+               ? (sim_ns)step->at_ns + (sim_ns)step->for_ms * SIM_MS
+               : SIM_FOREVER;
+}
+
+bool lasting_covers(const struct scenario_step *step)
+{
+    bool covers = false;
+    for (size_t i = 0; i < fault_count; i++) {
+        covers |= is_alike(&faults[i], step) && faults[i].ends >= end_of(step);
+    }
+    return covers;
+}
+
 void lasting_begin(struct cluster *c, const struct scenario_step *step)
 {
     struct fault *fault = APPEND_TO(faults, fault_count);
-    *fault = (struct fault){.step = *step, .ends = SIM_FOREVER};
-    if (step->for_ms > 0) {
-        fault->ends = (sim_ns)step->at_ns + (sim_ns)step->for_ms * SIM_MS;
-    }
+    *fault = (struct fault){.step = *step, .ends = end_of(step)};
     for (int from = 0; from < server_count(c); from++) {
         fault->cut[from] = links_from(step, from);
     }

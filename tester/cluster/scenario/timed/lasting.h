@@ -29,4 +29,7 @@ void lasting_sleep_until(struct cluster *c, sim_ns until);
 /* When the last fault with a "for_ms" ends; the present if none is left. */
 sim_ns lasting_last_end(void);
 
+/* Does a fault in force, of the same kind and server, last at least as long? */
+bool lasting_covers(const struct scenario_step *step);
+
 #endif

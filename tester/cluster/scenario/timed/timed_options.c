@@ -123,8 +123,10 @@ static bool read_drop(struct building *b, char *text, struct scenario_step step)
 static bool read_delay(struct building *b, char *text,
                        struct scenario_step step)
 {
-    struct time_range delay;
-    if (!building_is_parsed(b, parse_times(text, &delay))) {
+    struct time_range delay = {.has_end = false};
+    b->scenario->draw_delay_ms = 0;
+    if (strcmp(text, "none") != 0 &&
+        !building_is_parsed(b, parse_times(text, &delay))) {
         return false;
     }
     if (delay.last_ms > SCENARIO_DELAY_MS_MAX) {
@@ -135,7 +137,9 @@ static bool read_delay(struct building *b, char *text,
 
     step.delay.least_ms = (int)delay.first_ms;
     step.delay.most_ms = (int)delay.last_ms;
-    building_add_fault(b, step);
+    if (delay.last_ms > 0 || b->when.last_ms > 0) {
+        building_add_fault(b, step);
+    }
     return true;
 }
 
@@ -256,7 +260,7 @@ static bool fit_load(struct building *b, int within_ms)
         end_of(b, b->when) > end_of(b, b->load.when)) {
         return building_refuse(
             b, "commits need a load during the whole span; change "
-               "--load");
+               "--load, or expect caught-up");
     }
     if (pause_ms < b->load.pause_ms) {
         return building_refuse(
@@ -300,7 +304,28 @@ static bool read_answers(struct building *b, const char *time,
     return true;
 }
 
-/* The value is no-new-leader, answers:TIME, or [WHO:]commits[:TIME]. */
+static bool read_caught_up(struct building *b, const char *who,
+                           struct scenario_step step)
+{
+    step.what = EXPECT_NO_LAG;
+    step.ms = (int)(end_of(b, b->when) - b->when.first_ms);
+    if (step.ms == 0) {
+        return building_refuse(b, "the run is over by then; raise --duration");
+    }
+    if (b->when.first_ms == 0) {
+        return building_refuse(b, "nobody leads at the start; give a later "
+                                  "time, such as @8s-9s");
+    }
+    if (who && !read_who(b, who, &step.with)) {
+        return false;
+    }
+
+    building_add_step(b, b->when.first_ms, step);
+    return true;
+}
+
+/* The value is no-new-leader, answers:TIME, [WHO:]commits[:TIME] or
+ * [WHO:]caught-up. */
 static bool read_expect(struct building *b, char *text,
                         struct scenario_step step)
 {
@@ -315,12 +340,16 @@ static bool read_expect(struct building *b, char *text,
         rest = split_at(text, ':');
     }
 
+    if (strcmp(text, "caught-up") == 0 && !rest) {
+        return read_caught_up(b, who, step);
+    }
+
     bool is_commit = strcmp(text, "commits") == 0;
     if (!is_commit && (who || strcmp(text, "no-new-leader") != 0)) {
         return building_refuse(
-            b,
-            "write no-new-leader, commits, commits:1s, "
-            "follower:commits or answers:2s, and then a span such as @3s-8s");
+            b, "write no-new-leader, commits, commits:1s, "
+               "follower:commits, follower:caught-up or answers:2s, and then a "
+               "span such as @3s-8s");
     }
     if (span_ms == 0) {
         return building_refuse(b, "the run is over by then; raise --duration");

@@ -36,6 +36,11 @@ bool calls_may_wait(const struct scenario *scenario)
     return scenario_has(scenario, DO_SLOW);
 }
 
+static bool is_about_lag(const struct scenario_step *step)
+{
+    return step->kind == DO_EXPECT && step->what == EXPECT_NO_LAG;
+}
+
 static void poll_state(struct cluster *c, void *argument)
 {
     const struct server *server = argument;
@@ -51,7 +56,7 @@ void victims_begin(struct cluster *c, const struct scenario *scenario)
     for (size_t i = 0; i < scenario->count; i++) {
         const struct scenario_step *step = &scenario->steps[i];
         uint32_t names = kind_is(step->kind, ALIASED) ? step_names(step) : 0;
-        named |= names;
+        named |= names | (uint32_t)is_about_lag(step) << ALIAS_LEADER;
         victims.numbered |=
             kind_is(step->kind, RESERVES) ? numbered_in(names) : 0;
     }
@@ -175,6 +180,14 @@ bool victims_find(struct cluster *c, struct scenario_step *step)
     uint32_t named = step_names(step);
     if (aliases_in(named) && !bind_aliases(c, named, step->at_ns)) {
         return false;
+    }
+
+    if (is_about_lag(step)) {
+        unsigned leader = find_leader(c);
+        if (leader == 0) {
+            return false;
+        }
+        step->server = __builtin_ctz(leader);
     }
 
     if (step->kind == DO_LINK || step->kind == DO_LINKS) {

@@ -21,8 +21,9 @@ void victims_begin(struct cluster *c, const struct scenario *scenario);
 /* The threads that victims_begin() may have started make no further call. */
 void victims_stop(void);
 
-/* Replace the aliases of a step by numbers. A "link" becomes "links". False: it
- * names a leader, and there is none. */
+/* Replace the aliases of a step by numbers. A "link" becomes "links", and a
+ * demand for "no lag" gets the leader as its server. False: it needs a leader,
+ * and there is none. */
 bool victims_find(struct cluster *c, struct scenario_step *step);
 
 #endif

@@ -56,7 +56,7 @@ has 'strict serializability'
 edit reader '.steps[0].every = "Propose"'
 shows 3 'step 1: no such message was sent' run "$file" --seeds 3 --impl "$wrong"
 edit faults '.steps[7].nth = 100000'
-shows 0 'step 8: the server has not come to that point' run "$file"
+shows 0 '^step 8 .* had no effect: the server has not come to that point' run "$file"
 edit episode '.like = "TestPBFailover" | .steps = .steps[:1]'
 shows 3 'has not called play_episode' run "$file"
 edit reader '.seeds = 50'
@@ -122,9 +122,9 @@ has_no 'warning'
 json_has "$scratch/report.json" '.tests[0] | .points_earned == 0 and .failure.code == "TX1"'
 shows 0 'reader.json' grade ours --course "$course" --lab txn --impl course/labs/txn/solution --json "$scratch/report.json"
 
-# A rule that meets no message is only a warning, except in a grade.
+# A rule that meets no message is only named, except in a grade.
 jq '.steps += [{do: "lose", next: "Run"}]' $data/reader.json >"$course/hidden/reader.json"
-shows 0 'step 5: no such message was sent' run "$course/hidden/reader.json"
+shows 0 '^step 5 .* had no effect: no such message was sent' run "$course/hidden/reader.json"
 "$lab" grade ours --course "$course" --lab txn --impl course/labs/txn/solution --json "$scratch/idle.json" >"$out" 2>&1
 json_has "$scratch/idle.json" '.tests[0].runs | length > 0 and all(.verdict == "not applicable")'
 

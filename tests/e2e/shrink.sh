@@ -32,7 +32,7 @@ states() {
 shrinks '^shrunk to 3 steps .*each is needed, fails at 20 of 20 seeds' TestSwarmThree 1 "$votes" -j 1
 states '.breaks.rule == "leader completeness"'
 shows 1 '0 passed, 5 failed' run "$file" --seed 100 --seeds 5 --impl "$votes"
-shows 0 'step 3 was skipped' run "$file"
+shows 0 '^step 3 .* had no effect' run "$file"
 shows 3 'not applicable' run "$file" --impl course/labs/raft/raft.c
 cp "$file" "$scratch/first.json"
 

@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Adds drawn steps to timed scenarios, and checks a law about them.
 
-Usage: drawn_steps.py PROGRAM fair FIRST COUNT LAB[:PLUG-IN]...    a correct solution fails none of them
+Usage: drawn_steps.py PROGRAM fair FIRST COUNT LAB[:PLUG-IN]...    a correct solution gets no failure or warning
+       drawn_steps.py PROGRAM clicked FIRST COUNT LAB[:PLUG-IN]... nor in steps without times, as the playground's
        drawn_steps.py PROGRAM needed FIRST COUNT PLUG-IN           shrink leaves only steps that are needed
 
 The plug-in of "needed" votes without comparing logs. Cases are numbered from FIRST.
@@ -19,6 +20,8 @@ PROGRAM, LAW, FIRST, COUNT, *SOLUTIONS = sys.argv[1:]
 MS = 10**6
 POINTS = ["before save", "after save", "before send", "after send", "before reply", "after reply"]
 SHRINK_SEEDS = 20
+FAIR_SEEDS = 4
+passes = []
 
 
 def run(*words):
@@ -53,14 +56,59 @@ def draw_step(draw, lab, servers, number):
     return draw.choice(steps) | {"at_ns": draw.choice([2500, 2501, 4000, 6000, 9999]) * MS}
 
 
+def is_blameless(file, impl, *options):
+    result = run("run", file, "--seeds", FAIR_SEEDS, "--no-diagnosis", "--json", "report.json", *options,
+                 *(["--impl", impl] if impl else []))
+    if result.returncode not in (0, 3):
+        return False, result.stderr + result.stdout
+
+    runs = json.loads(Path("report.json").read_text())["tests"][0]["runs"]
+    passes.extend(one for one in runs if one["verdict"] == "pass")
+    return not any("notes" in one for one in runs), result.stdout
+
+
 def is_fair(draw, solution):
     lab, _, impl = solution.partition(":")
     options = ["--lab", lab, *draw_options(draw, lab), *draw.choice([[], ["--unreachable", "hang"]])]
     scenario = saved(*options, *(draw.choice([[], ["--clerks", draw.choice([1, 8])]]) if lab.startswith("kv") else []))
-    steps = [draw_step(draw, lab, scenario["servers"], number) for number in range(draw.randint(1, 4))]
-    result = run("run", write(scenario, scenario["steps"] + steps), "--seeds", 4, "--policy", "mixed", "--no-diagnosis",
-                 *(["--impl", impl] if impl else []))
-    return result.returncode in (0, 3), result.stderr + result.stdout
+    servers = scenario["servers"]
+    steps = scenario["steps"] + [draw_step(draw, lab, servers, number) for number in range(draw.randint(1, 4))]
+
+    if draw.random() < 0.3:
+        steps = [step for step in steps if step["do"] != "demand"]
+    if not lab.startswith("kv") and draw.random() < (0.5 if lab == "fullraft" else 0.1):
+        scenario["voters"] = sorted(draw.sample(range(servers), draw.randint(2, servers)))
+    return is_blameless(write(scenario, steps), impl, "--policy", "mixed")
+
+
+def draw_click(draw, lab, servers, number):
+    one, other = draw.sample(range(servers), 2)
+    message = {"from": one, "to": other}
+    command = {"command": f"c{number}"}
+    call = {"do": "begin_put", "clerk": number % 2, "key": "k"} if lab.startswith("kv") else {"do": "offer"}
+    return draw.choice([
+        *({"do": "wait", "ms": ms} for ms in (50, 1000, 1000, 3000)), {"do": "run", "ms": 700},
+        call | command, call | command, {"do": "time_out", "server": one},
+        {"do": "partition", "with": [one]}, {"do": "heal"},
+        {"do": "link", **message, "state": draw.choice(["cut", "held", "open"])},
+        {"do": draw.choice(["deliver", "deliver", "lose", "copy"]), **message},
+        {"do": "crash", "server": one}, {"do": "restart", "server": one},
+        {"do": "crash_at", "server": one, "point": draw.choice(POINTS), "nth": 2},
+        {"do": "slow", "server": one, "part": draw.choice(["disk", "service", "network"]), "ms": 300},
+        {"do": "disturb", "servers": [one, other], "faults": ["lost"], "per_1000": 500},
+    ]) | {"may_refuse": True}
+
+
+def is_fair_when_clicked(draw, solution):
+    lab, _, impl = solution.partition(":")
+    servers = draw.choice([3, 3, 5])
+    scenario = {"format": "raftlab-scenario/1", "title": "drawn", "servers": servers}
+    scenario |= {"raft": {}, "fullraft": {"voters": [*range(servers)]}}.get(lab, {"service": lab, "clerks": 2})
+
+    steps = [draw_click(draw, lab, servers, number) for number in range(draw.randint(5, 25))]
+    steps += draw.choice([[], [{"do": "demand", "what": "progress"}]])
+    Path("drawn.json").write_text(json.dumps(scenario | {"steps": steps}))
+    return is_blameless("drawn.json", impl)
 
 
 def draw_irrelevant(draw):
@@ -93,12 +141,16 @@ def has_only_needed_steps(draw, impl):
     return fails("shrunk.json", impl), said
 
 
+LAWS = {"fair": is_fair, "clicked": is_fair_when_clicked, "needed": has_only_needed_steps}
 results = []
 for place, solution in enumerate(SOLUTIONS):
     for number in range(int(FIRST), int(FIRST) + int(COUNT)):
-        holds, detail = {"fair": is_fair, "needed": has_only_needed_steps}[LAW](random.Random(f"{place} {number}"), solution)
+        holds, detail = LAWS[LAW](random.Random(f"{place} {number}"), solution)
         results.append(holds)
         if not holds:
             print(solution, Path("drawn.json").read_text(), detail, sep="\n", flush=True)
+if LAW != "needed":
+    print(f"{len(passes)} of {FAIR_SEEDS * len(results)} runs were applicable")
+    assert passes, "nothing was tested"
 print(f"{sum(results)} passed, {results.count(False)} failed")
 sys.exit(not all(results))

@@ -14,7 +14,9 @@
  * (persister.h), and hand each committed entry to the service, in the order
  * of the log, with apply_put(). Time, threads and locks are those of POSIX.
  *
- * Ownership. What you pass is copied before the call returns. What a handler
+ * Ownership. What you pass stays yours, but it must not change or be freed
+ * during the call. So a call that runs without your mutex needs a copy of what
+ * it takes from your log, which you make before you unlock. What a handler
  * gets is yours to read until it returns, and is then overwritten. What a
  * function returns is yours to free.
  *
@@ -113,9 +115,11 @@ struct apply_msg {
     struct bytes bytes;   /* the command, or the snapshot */
 };
 
-/* Hand the next committed entry, or a snapshot, to the service. Copies msg.
+/* Hand the next committed entry, or a snapshot, to the service.
  * Waits until the service takes it, and the service may call raft_start() or
- * raft_snapshot() first: hold no mutex that these lock. Call from one thread,
+ * raft_snapshot() first: hold no mutex that these lock. Once you have unlocked,
+ * another thread may free the entry. So fill in msg.bytes with bytes_copy()
+ * before you unlock, and free that copy after the call. Call from one thread,
  * or the order is lost. False: the channel is closed, the server must end. */
 bool apply_put(struct apply_channel *ch, struct apply_msg msg);
 

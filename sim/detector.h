@@ -25,6 +25,11 @@ void race_watch_layers(const char *(*layer_of)(int server, const char *task));
 void race_enter_layer(const char *layer);
 void race_leave_layer(void);
 
+/* As race_enter_layer(), for a call that may wait, and so must run without a
+ * mutex. A race with one of its accesses gets this advice, a static text, in
+ * place of the advice to lock. race_leave_layer() ends it. */
+void race_enter_waiting_call(const char *advice);
+
 /* The framework reads or writes this memory for the code at pc. Ends the run if
  * that is a race or a memory error. Nothing for a thread that is not watched.
  */

@@ -297,7 +297,9 @@ void heap_report_object(const struct heap_block *block, const char *does,
         does, thing, end);
 }
 
-void heap_report_use(const void *address, const char *does)
+/* The advice ends the sentence if the server itself has freed the block. */
+static _Noreturn void report_use(const void *address, const char *does,
+                                 const char *advice)
 {
     const struct heap_block *block = heap_block_at(address);
     struct sites sites = {.count = 0};
@@ -319,7 +321,22 @@ void heap_report_use(const void *address, const char *does)
                  (const char *)address - block->content, block->size);
     }
     run_note_sites(sites.at, sites.count);
-    sim_fail_rule(SIM_HEAP, rule, "%s %s %s", sim_thread_name(), does, where);
+    sim_fail_rule(SIM_HEAP, rule, "%s %s %s%s", sim_thread_name(), does, where,
+                  block && block->state == BLOCK_FREED ? advice : "");
+}
+
+void heap_report_use(const void *address, const char *does)
+{
+    report_use(address, does, "");
+}
+
+void heap_report_passed(const void *address, const char *does)
+{
+    report_use(address, does,
+               sched.current->held_count > 0
+                   ? ""
+                   : "\npass a copy: use bytes_copy() or LIST_COPY() before "
+                     "you unlock");
 }
 
 void heap_report_stack(const char *does)

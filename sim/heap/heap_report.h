@@ -21,6 +21,10 @@ void heap_describe_damage(const struct heap_block *block,
  * memory at this address that is not, or not all, in a living block. */
 _Noreturn void heap_report_use(const void *address, const char *does);
 
+/* The same for memory that it passes to the framework. If that was freed, and
+ * the thread holds no mutex, the report advises a copy. */
+_Noreturn void heap_report_passed(const void *address, const char *does);
+
 /* The same for memory of a stack that no function uses: `does` says all. */
 _Noreturn void heap_report_stack(const char *does);
 

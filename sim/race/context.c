@@ -18,8 +18,9 @@
 #define CONTEXTS_MAX (UINT32_C(1) << 20) /* against endless recursion */
 
 struct context {
-    const void *pc; /* equal to `layer` where that begins */
+    const void *pc; /* equal to `layer` where that begins, or to `advice` */
     const char *layer;
+    const char *advice;
     uint32_t parent;
     uint32_t last_child; /* entered last: most calls are repeated */
     uint32_t chain;      /* the next one in its bucket */
@@ -75,8 +76,10 @@ static uint32_t find_or_add(uint32_t parent, const void *pc)
     }
     if (!i) {
         i = tree.count++;
-        tree.at[i] = (struct context){pc, tree.at[parent].layer, parent, 0,
-                                      tree.buckets[bucket]};
+        tree.at[i] = (struct context){.pc = pc,
+                                      .layer = tree.at[parent].layer,
+                                      .parent = parent,
+                                      .chain = tree.buckets[bucket]};
         tree.buckets[bucket] = i;
     }
     tree.at[parent].last_child = i;
@@ -108,12 +111,26 @@ const char *race_context_layer(uint32_t context)
     return context ? tree.at[context].layer : NULL;
 }
 
+uint32_t race_context_enter_advice(uint32_t parent, const char *advice)
+{
+    uint32_t context = race_context_enter(parent, advice);
+    if (context != parent) {
+        tree.at[context].advice = advice;
+    }
+    return context;
+}
+
+const char *race_context_advice(uint32_t context)
+{
+    return context ? tree.at[context].advice : NULL;
+}
+
 const void *race_context_pc(uint32_t context, uint32_t *parent)
 {
     LAB_ASSERT(context < tree.count);
-    *parent = tree.at[context].parent;
-    const void *pc = tree.at[context].pc;
-    return pc == tree.at[context].layer ? NULL : pc;
+    const struct context *at = &tree.at[context];
+    *parent = at->parent;
+    return at->pc == at->layer || at->advice ? NULL : at->pc;
 }
 
 void race_context_clear(void)

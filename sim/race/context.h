@@ -17,6 +17,11 @@ uint32_t race_context_enter(uint32_t parent, const void *pc);
 uint32_t race_context_enter_layer(uint32_t parent, const char *layer);
 const char *race_context_layer(uint32_t context);
 
+/* Return a context that stands for no call, and has this static advice for a
+ * race. Any other context has the advice NULL. */
+uint32_t race_context_enter_advice(uint32_t parent, const char *advice);
+const char *race_context_advice(uint32_t context);
+
 /* Return the address of the call or NULL, and the context that it is in. */
 const void *race_context_pc(uint32_t context, uint32_t *parent);
 

@@ -43,6 +43,15 @@ void race_enter_layer(const char *layer)
     }
 }
 
+void race_enter_waiting_call(const char *advice)
+{
+    struct race_thread *me = race_me();
+    if (me && me->depth++ < RACE_DEPTH) {
+        me->stack[me->depth - 1] = me->context;
+        me->context = race_context_enter_advice(me->context, advice);
+    }
+}
+
 void race_leave_layer(void)
 {
     struct race_thread *me = race_me();

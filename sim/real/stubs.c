@@ -42,6 +42,11 @@ void race_enter_layer(const char *layer)
     (void)layer;
 }
 
+void race_enter_waiting_call(const char *advice)
+{
+    (void)advice;
+}
+
 void race_leave_layer(void)
 {
 }

@@ -14,17 +14,12 @@ static void name_lines(struct verdict *verdict)
     if (verdict->sites.count < 2 || !site[0].first[0] || !site[1].first[0]) {
         return;
     }
+
+    const char *advice = verdict->run.what + strcspn(verdict->run.what, "\n");
     struct text what = {verdict->what, verdict->what + sizeof(verdict->what)};
-    if (access[0].role == SIM_OWNS || access[1].role == SIM_OWNS) {
-        text_put(&what, SIM_LOCAL_RACE_SENTENCE, access[0].thread,
-                 access[0].does, site[0].first, access[1].thread,
-                 access[1].does, site[1].first,
-                 access[access[1].role == SIM_OWNS].thread);
-    } else {
-        text_put(&what, SIM_RACE_SENTENCE, access[0].thread, access[0].does,
-                 site[0].first, access[1].thread, access[1].does,
-                 site[1].first);
-    }
+    text_put(&what, SIM_RACE_SENTENCE "%s", access[0].thread, access[0].does,
+             site[0].first, access[1].thread, access[1].does, site[1].first,
+             advice);
 }
 
 /* After the test a race only warns, but its note should have lines, too. */

@@ -26,6 +26,11 @@ void sim_lend(const char *sentence)
     (void)sentence;
 }
 
+void sim_warn(const char *rule, const char *what)
+{
+    (void)rule, (void)what;
+}
+
 void sim_check_passed(const char *what, struct bytes passed)
 {
     (void)what, (void)passed;

@@ -69,7 +69,7 @@ fact "chatty: the report has the end of its output" $?
 
 # What breaks no rule but is hardly meant.
 dirty=$bait/dirty_record.so
-warning='a record that is not empty: forward_reply.taken already holds a value'
+warning='a record that is not empty: .* forward_reply.taken .*dirty_record.c:[0-9]'
 run "$lab" test TestBasicAgree2B --impl "$dirty" --json "$scratch/dirty.json"
 [ $status = 0 ] &&
     [ "$(grep -c "^  warning: $warning" "$out")" = 1 ] &&

@@ -1,5 +1,5 @@
 /* dirty_record.c - unpacks into a record that already holds something: no rule
- * is broken, but old values would have stayed.
+ * is broken, but the old values are lost.
  * Layer: tests. */
 struct raft;
 static void unpack_twice(struct raft *rf);

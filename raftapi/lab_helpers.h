@@ -249,7 +249,8 @@ LAB_HELPER bool timer_wait(struct thread_group *group,
 
 /* The element at a position, which can also be assigned to. */
 #define LIST_AT(list, position)                                                \
-    ((list)[list_check(LIST_PLACE("LIST_AT", list), (position), 1)])
+    ((list)[list_check_position(LIST_PLACE("LIST_AT", list), (position),       \
+                                list##_count)])
 
 /* Append a deep copy of *element. */
 #define LIST_PUSH(type, list, ...) LIST_APPEND(type, list, (__VA_ARGS__), 1)
@@ -259,8 +260,8 @@ LAB_HELPER bool timer_wait(struct thread_group *group,
 #define LIST_COPY(type, to, from, first, count)                                \
     do {                                                                       \
         size_t lab_count = (count);                                            \
-        size_t lab_first =                                                     \
-            list_check(LIST_PLACE("LIST_COPY", from), (first), lab_count);     \
+        size_t lab_first = list_check_range(LIST_PLACE("LIST_COPY", from),     \
+                                            (first), lab_count);               \
         if (lab_count > 0) {                                                   \
             LIST_APPEND(type, to, (from) + lab_first, lab_count);              \
         }                                                                      \
@@ -295,21 +296,44 @@ struct list_place {
     ((struct list_place){macro, #list, __FILE__, __func__, __LINE__,           \
                          list##_count})
 
-/* Return first, if the list has `count` elements from there. The message shows
- * signed numbers, since a huge one comes from a subtraction. */
-LAB_HELPER size_t list_check(struct list_place at, size_t first, size_t count)
+/* These checks show signed numbers, since a huge one comes from a subtraction.
+ */
+
+/* Return the position, if it is below `limit`. */
+LAB_HELPER size_t list_check_position(struct list_place at, size_t position,
+                                      size_t limit)
 {
-    if (count == 1 && first >= at.length) {
+    if (position >= limit) {
         lab_bug(at.file, at.line, at.function,
-                "%s: position %lld is outside %s, whose length is %zu",
-                at.macro, (long long)first, at.name, at.length);
+                "%s: position %lld is %s of %s, whose length is %zu", at.macro,
+                (long long)position,
+                (long long)position < 0 ? "before the start" : "past the end",
+                at.name, at.length);
     }
-    if (first > at.length || count > at.length - first) {
+    return position;
+}
+
+/* Check the number of elements to keep or to drop. */
+LAB_HELPER void list_check_count(struct list_place at, size_t count)
+{
+    if (count > at.length) {
         lab_bug(at.file, at.line, at.function,
-                "%s: %s has length %zu, so it has no %lld elements from "
-                "position %lld",
-                at.macro, at.name, at.length, (long long)count,
-                (long long)first);
+                "%s: the count is %lld, but %s has length %zu", at.macro,
+                (long long)count, at.name, at.length);
+    }
+}
+
+/* Return first, if the list has `count` elements from there. */
+LAB_HELPER size_t list_check_range(struct list_place at, size_t first,
+                                   size_t count)
+{
+    list_check_position(at, first, at.length + 1);
+    if (count > at.length - first) {
+        lab_bug(at.file, at.line, at.function,
+                "%s: the count is %lld, but %s has length %zu, which leaves "
+                "%zu from position %zu",
+                at.macro, (long long)count, at.name, at.length,
+                at.length - first, first);
     }
     return first;
 }
@@ -332,7 +356,7 @@ LAB_HELPER void *list_append(struct record_type *type, void *list,
 LAB_HELPER size_t list_truncate(struct list_place at, struct record_type *type,
                                 void *list, size_t count)
 {
-    list_check(at, 0, count);
+    list_check_count(at, count);
     for (size_t i = count; i < at.length; i++) {
         record_free(type, (char *)list + i * type->size);
     }
@@ -343,7 +367,7 @@ LAB_HELPER size_t list_drop_front(struct list_place at,
                                   struct record_type *type, void *list,
                                   size_t count)
 {
-    list_check(at, 0, count);
+    list_check_count(at, count);
     for (size_t i = 0; i < count; i++) {
         record_free(type, (char *)list + i * type->size);
     }

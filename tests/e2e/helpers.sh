@@ -22,7 +22,7 @@ blames() {
 }
 
 blames 's|/\* Your code here (2A): Figure 2, candidates.*|LIST_AT(rf->saved.log, 0).term++; // HERE|' \
-    '@: stand_for_election: LIST_AT: position 0 is outside rf->saved.log, whose length is 0'
+    '@: stand_for_election: LIST_AT: position 0 is past the end of rf->saved.log, whose length is 0'
 blames 's|/\* Your code here (2A): Figure 2, candidates.*|LIST_PUSH(entry, rf->saved.log, (struct entry *)8); // HERE|' \
     ' in stand_for_election \(@\)'
 blames '/^static void ticker/,/^}/{/mutex_lock/d; s|timer_wait.*|& // HERE|}' \

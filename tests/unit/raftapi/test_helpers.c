@@ -195,6 +195,18 @@ static void overstep(void *which)
     case 3:
         LIST_DROP_FRONT(ware, shelf.wares, 3);
         break;
+    case 4:
+        LIST_COPY(ware, other.wares, shelf.wares, 17, 0);
+        break;
+    case 5:
+        LIST_COPY(ware, other.wares, shelf.wares, SIZE_MAX, 1);
+        break;
+    case 6:
+        LIST_COPY(ware, other.wares, shelf.wares, 2, 1);
+        break;
+    case 7:
+        LIST_TRUNCATE(ware, other.wares, 1);
+        break;
     default:
         LIST_COPY(ware, other.wares, shelf.wares, 1, SIZE_MAX);
     }
@@ -203,11 +215,16 @@ static void overstep(void *which)
 START_TEST(a_bad_position_names_the_caller)
 {
     static const char *const messages[] = {
-        "LIST_AT: position 2 is outside shelf.wares, whose length is 2",
-        "LIST_AT: position -1 is outside other.wares, whose length is 0",
-        "LIST_TRUNCATE: shelf.wares has length 2, so it has no 3 elements",
-        "overstep: LIST_DROP_FRONT: shelf.wares has length 2",
-        "no -1 elements from position 1",
+        "LIST_AT: position 2 is past the end of shelf.wares, whose length is 2",
+        "LIST_AT: position -1 is before the start of other.wares, whose length "
+        "is 0",
+        "LIST_TRUNCATE: the count is 3, but shelf.wares has length 2",
+        "overstep: LIST_DROP_FRONT: the count is 3, but shelf.wares",
+        "LIST_COPY: position 17 is past the end of shelf.wares",
+        "LIST_COPY: position -1 is before the start of shelf.wares",
+        "has length 2, which leaves 0 from position 2",
+        "LIST_TRUNCATE: the count is 1, but other.wares has length 0",
+        "the count is -1, but shelf.wares has length 2, which leaves 1 from",
     };
     int which = _i;
     const char *what = sim_of(1, SIM_RANDOM, overstep, &which)->what;
@@ -223,7 +240,7 @@ SUITE(raftapi_helpers)
     tcase_add_loop_test(tc, a_timer_fires_once_at_the_time_of_its_last_reset, 1,
                         4);
     tcase_add_loop_test(tc, lists_behave_like_arrays_of_values, 1, 4);
-    tcase_add_loop_test(tc, a_bad_position_names_the_caller, 0, 5);
+    tcase_add_loop_test(tc, a_bad_position_names_the_caller, 0, 9);
     suite_add_tcase(suite, tc);
     return suite;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/run/report/print_table.h"
 #include "tester/run/rubric/course.h"
 #include "tester/suite/suite.h"
 #include "tester/util/text.h"
@@ -119,15 +120,14 @@ static void add_tests(struct selection *to, const struct selection *tests)
 
 /* A suite passes no context to the functions of its style. */
 static struct step_result found;
+static json_t *found_warnings;
 
 static void count_test(struct suite *suite, const struct tally *result)
 {
     (void)suite;
     found.passed += result->passed > 0;
     found.not_applicable += result->passed == 0;
-    if (!found.warned && result->warned > 0) {
-        found.warned = result->test;
-    }
+    warnings_collect(found_warnings, result);
 }
 
 static bool has_failed(const struct outcome *outcome)
@@ -148,7 +148,7 @@ static void find_failure(struct suite *suite)
     }
 }
 
-int ladder_try(const json_t *step, struct selection *tried,
+int ladder_try(const json_t *step, struct selection *tried, json_t *warnings,
                const struct options *options, struct step_result *result)
 {
     static const struct suite_style style = {
@@ -181,6 +181,7 @@ int ladder_try(const json_t *step, struct selection *tried,
         quiet.seeds = seeds >= 1 ? (uint64_t)seeds : DEFAULT_SEEDS;
     }
     found = (struct step_result){.passed = 0};
+    found_warnings = warnings;
     int status = selection.count ? suite_main(&quiet, &style) : STATUS_PASSED;
     LAB_ASSERT(status != STATUS_FAILED || found.failed);
     *result = found;

@@ -21,16 +21,16 @@ int ladder_line(const json_t *step, const char *text);
  * no such test. */
 struct step_result {
     size_t passed, not_applicable; /* tests; a test passes if some seed does */
-    const struct lab_test *warned; /* the first that passed with a warning */
     const struct lab_test *failed; /* the first that failed, or was unsafe */
     uint64_t seed;                 /* of that run */
 };
 
 /* Run those tests of a step that `tried` lacks, until one fails, and add them
- * to it. The caller begins with an empty selection, and frees its tests.
+ * to it. The caller begins with an empty selection, and frees its tests. The
+ * warnings of runs that pass are added to a list, as by warnings_collect().
  * Prints only errors. Returns the exit status that "test" would, but
  * STATUS_FAILED for an unsafe run, too. Not thread-safe. */
-int ladder_try(const json_t *step, struct selection *tried,
+int ladder_try(const json_t *step, struct selection *tried, json_t *warnings,
                const struct options *options, struct step_result *result);
 
 #endif

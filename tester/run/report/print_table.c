@@ -415,17 +415,21 @@ void warnings_collect(json_t *warnings, const struct tally *result)
     }
 }
 
+void warning_print(const json_t *warning)
+{
+    const char *name = member_text(warning, "rule");
+    const struct rule *rule = rule_built_in(name);
+    printf("warning in %s, seed %s%s%s%s\n  %s%s%s\n",
+           member_text(warning, "test"), member_text(warning, "seed"),
+           rule ? " (" : "", rule ? rule->code : "", rule ? "):" : ":", name,
+           name[0] ? ": " : "", member_text(warning, "what"));
+}
+
 void warnings_print(const json_t *warnings)
 {
     size_t count = json_array_size(warnings);
     for (size_t i = 0; i < count; i++) {
-        const json_t *warning = json_array_get(warnings, i);
-        const char *name = member_text(warning, "rule");
-        const struct rule *rule = rule_built_in(name);
-        printf("warning in %s, seed %s%s%s%s\n  %s%s%s\n",
-               member_text(warning, "test"), member_text(warning, "seed"),
-               rule ? " (" : "", rule ? rule->code : "", rule ? "):" : ":",
-               name, name[0] ? ": " : "", member_text(warning, "what"));
+        warning_print(json_array_get(warnings, i));
     }
     if (count > 0) {
         printf("There %s %zu warning%s. Warnings cost no points.\n",

@@ -41,4 +41,7 @@ void warnings_add(json_t *warnings, json_t *warning);
 void warnings_collect(json_t *warnings, const struct tally *result);
 void warnings_print(const json_t *warnings);
 
+/* Print one element of such a list. */
+void warning_print(const json_t *warning);
+
 #endif

@@ -43,10 +43,8 @@ static bool find_path(char *path)
     const char *state = getenv("XDG_STATE_HOME");
     const char *home = getenv("HOME");
     int length = -1;
-    char folder[PATH_MAX];
-    if (in_make_folder() && getcwd(folder, sizeof(folder))) {
-        length = snprintf(path, PATH_BYTES,
-                          "%s/build/raftlab/last-failure.json", folder);
+    if (in_make_folder()) { /* relative, because screens name files beside it */
+        length = snprintf(path, PATH_BYTES, "build/raftlab/last-failure.json");
     } else if (state && state[0] == '/') {
         length =
             snprintf(path, PATH_BYTES, "%s/raftlab/last-failure.json", state);
@@ -90,6 +88,17 @@ static void write_file(char *path, const json_t *content)
         new_file_keep(&file);
     } else {
         new_file_drop(&file);
+    }
+}
+
+/* Keep a copy under the test's name, for "make why TEST=name". The name of a
+ * scenario is a path, which must not choose the folder. */
+static void write_for_test(const struct lab_test *test, const json_t *content)
+{
+    if (in_lab_folder() && !strchr(test->name, '/')) {
+        char *path = text_of("build/raftlab/failed/%s.json", test->name);
+        write_file(path, content);
+        free(path);
     }
 }
 
@@ -147,6 +156,7 @@ void last_failure_save(const struct options *options,
         json_object_set_new(content, "verify", json_boolean(options->verify));
         json_object_set_new(content, "raftlab", json_string(RAFTLAB_VERSION));
         write_file(path, content);
+        write_for_test(test, content);
         json_decref(content);
     }
 }

@@ -10,7 +10,11 @@
  *
  * A lab's folder has its own, in build/raftlab/. course/handout/lab.mk makes
  * that folder and build/files, by which the working directory is recognized.
- * So has a protocol's folder (protocol_folder.h). */
+ * So has a protocol's folder (protocol_folder.h).
+ *
+ * A lab's folder also keeps the last failure of each test, in failed/NAME.json
+ * beside that file. For TEST=NAME without SEED, lab.mk makes it the last one.
+ */
 #ifndef TESTER_RUN_SETUP_LAST_FAILURE_H
 #define TESTER_RUN_SETUP_LAST_FAILURE_H
 

@@ -217,6 +217,15 @@ static void remember_first(const struct terms *terms, const json_t *report)
     }
 }
 
+/* A lab's folder keeps one failure of each test. The check for races comes
+ * after the tests, so going backwards prefers a test's own failure. */
+static void remember_each(const struct terms *terms, const json_t *rows)
+{
+    for (size_t i = json_array_size(rows); in_lab_folder() && i-- > 0;) {
+        remember(terms, json_array_get(rows, i));
+    }
+}
+
 static void print_again(const struct terms *terms, const char *name,
                         const json_t *failure, FILE *to)
 {
@@ -536,6 +545,7 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     if (costliest) {
         print_closing(terms, costliest, 0);
     }
+    remember_each(terms, tests);
     if (!remember(terms, costliest)) {
         remember_first(terms, report);
     }

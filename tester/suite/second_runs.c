@@ -85,6 +85,16 @@ void suite_diagnose(const struct suite *suite, const struct tally *result)
     }
 }
 
+static void remember(const struct suite *suite, const struct tally *result)
+{
+    const struct outcome *failed = result->detailed;
+    if (failed) {
+        struct options options = options_to_repeat(suite->options, failed);
+        last_failure_save(&options, result->test, failed->seed,
+                          suite->impl.path, failed->failure->broken->code);
+    }
+}
+
 void suite_remember_failure(const struct suite *suite)
 {
     const struct tally *first = suite_first_failed(suite);
@@ -92,10 +102,11 @@ void suite_remember_failure(const struct suite *suite)
     const struct outcome *unsafe =
         results_find(&suite->results, outcome_is_unsafe, &test);
     if (first) {
-        const struct outcome *failed = first->detailed;
-        struct options options = options_to_repeat(suite->options, failed);
-        last_failure_save(&options, first->test, failed->seed, suite->impl.path,
-                          failed->failure->broken->code);
+        for (size_t i = 0; in_lab_folder() && i < suite->results.test_count;
+             i++) {
+            remember(suite, &suite->results.tests[i]);
+        }
+        remember(suite, first);
     } else if (unsafe && suite->style->summarizes) {
         struct options options = options_to_repeat(suite->options, unsafe);
         options.settings.state_warns = false;

@@ -20,7 +20,7 @@ void suite_diagnose(const struct suite *suite, const struct tally *result);
 
 /* For `raftlab replay` without arguments, remember the failure that was printed
  * first. If there is none, a run that broke a safety rule takes its place, and
- * is to fail when it is repeated. */
+ * is to fail when it is repeated. A lab's folder keeps one of each test. */
 void suite_remember_failure(const struct suite *suite);
 
 #endif

@@ -230,6 +230,9 @@ for command in test grade; do
     expect 2 'type: make test$' ../raftlab/raftlab $command $raft
 done
 typed make test TEST=$raft SEEDS=1
+has "^fail +$raft"
+has_no '^code: '
+typed make replay
 names 'lab\.so'
 
 facts_end

@@ -10,6 +10,7 @@
 #include "base/text_file.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/setup/from_source.h"
+#include "tester/run/setup/last_failure.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 
@@ -169,8 +170,22 @@ char *code_ran_advice(const struct options *options,
     return text;
 }
 
+/* In a lab's folder, make has just built the plug-in from the student's files,
+ * so its name says nothing unless the reference has run, too. */
+static bool goes_without_saying(const struct options *options,
+                                const struct code_ran *code)
+{
+    bool is_all_own = code->used != 0 && !(code->used & ~code->given);
+    return options->brief && is_all_own && text_ends_with(code->name, ".so") &&
+           in_lab_folder();
+}
+
 char *code_ran_lines(const struct options *options, const struct code_ran *code)
 {
+    if (goes_without_saying(options, code)) {
+        return lab_xstrdup("");
+    }
+
     char *text = code_ran_text(code);
     char *advice = code_ran_advice(options, code);
     char *lines = text_of(CODE_RAN_LABEL "%s\n%s", text, advice);

@@ -63,7 +63,8 @@ json_t *code_ran_json(const struct code_ran *code);
 char *code_ran_advice(const struct options *options,
                       const struct code_ran *code);
 
-/* The line that names the code, and that advice. The caller frees the text. */
+/* The line that names the code, and that advice. The caller frees the text.
+ * It is "" with --brief in a lab's folder, if only the given plug-in ran. */
 char *code_ran_lines(const struct options *options,
                      const struct code_ran *code);
 void code_ran_print(const struct options *options, const struct code_ran *code);

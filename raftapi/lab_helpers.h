@@ -249,8 +249,8 @@ LAB_HELPER bool timer_wait(struct thread_group *group,
 
 /* The element at a position, which can also be assigned to. */
 #define LIST_AT(list, position)                                                \
-    ((list)[list_check_position(LIST_PLACE("LIST_AT", list), (position),       \
-                                list##_count)])
+    ((list)[lab_list_check_position(LIST_PLACE("LIST_AT", list), (position),   \
+                                    list##_count)])
 
 /* Append a deep copy of *element. */
 #define LIST_PUSH(type, list, ...) LIST_APPEND(type, list, (__VA_ARGS__), 1)
@@ -260,8 +260,8 @@ LAB_HELPER bool timer_wait(struct thread_group *group,
 #define LIST_COPY(type, to, from, first, count)                                \
     do {                                                                       \
         size_t lab_count = (count);                                            \
-        size_t lab_first = list_check_range(LIST_PLACE("LIST_COPY", from),     \
-                                            (first), lab_count);               \
+        size_t lab_first = lab_list_check_range(LIST_PLACE("LIST_COPY", from), \
+                                                (first), lab_count);           \
         if (lab_count > 0) {                                                   \
             LIST_APPEND(type, to, (from) + lab_first, lab_count);              \
         }                                                                      \
@@ -300,8 +300,8 @@ struct list_place {
  */
 
 /* Return the position, if it is below `limit`. */
-LAB_HELPER size_t list_check_position(struct list_place at, size_t position,
-                                      size_t limit)
+LAB_HELPER size_t lab_list_check_position(struct list_place at, size_t position,
+                                          size_t limit)
 {
     if (position >= limit) {
         lab_bug(at.file, at.line, at.function,
@@ -314,7 +314,7 @@ LAB_HELPER size_t list_check_position(struct list_place at, size_t position,
 }
 
 /* Check the number of elements to keep or to drop. */
-LAB_HELPER void list_check_count(struct list_place at, size_t count)
+LAB_HELPER void lab_list_check_count(struct list_place at, size_t count)
 {
     if (count > at.length) {
         lab_bug(at.file, at.line, at.function,
@@ -324,10 +324,10 @@ LAB_HELPER void list_check_count(struct list_place at, size_t count)
 }
 
 /* Return first, if the list has `count` elements from there. */
-LAB_HELPER size_t list_check_range(struct list_place at, size_t first,
-                                   size_t count)
+LAB_HELPER size_t lab_list_check_range(struct list_place at, size_t first,
+                                       size_t count)
 {
-    list_check_position(at, first, at.length + 1);
+    lab_list_check_position(at, first, at.length + 1);
     if (count > at.length - first) {
         lab_bug(at.file, at.line, at.function,
                 "%s: the count is %lld, but %s has length %zu, which leaves "
@@ -356,7 +356,7 @@ LAB_HELPER void *list_append(struct record_type *type, void *list,
 LAB_HELPER size_t list_truncate(struct list_place at, struct record_type *type,
                                 void *list, size_t count)
 {
-    list_check_count(at, count);
+    lab_list_check_count(at, count);
     for (size_t i = count; i < at.length; i++) {
         record_free(type, (char *)list + i * type->size);
     }
@@ -367,7 +367,7 @@ LAB_HELPER size_t list_drop_front(struct list_place at,
                                   struct record_type *type, void *list,
                                   size_t count)
 {
-    list_check_count(at, count);
+    lab_list_check_count(at, count);
     for (size_t i = 0; i < count; i++) {
         record_free(type, (char *)list + i * type->size);
     }

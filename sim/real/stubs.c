@@ -26,6 +26,11 @@ void sim_lend(const char *sentence)
     (void)sentence;
 }
 
+void sim_warn(const char *rule, const char *what)
+{
+    (void)rule, (void)what;
+}
+
 void sim_check_passed(const char *what, struct bytes passed)
 {
     (void)what, (void)passed;
@@ -40,6 +45,11 @@ void race_watch_layers(const char *(*layer_of)(int server, const char *task))
 void race_enter_layer(const char *layer)
 {
     (void)layer;
+}
+
+void race_enter_waiting_call(const char *advice)
+{
+    (void)advice;
 }
 
 void race_leave_layer(void)

@@ -37,6 +37,7 @@ static const struct {
      "lab, like, servers, groups, clerks, voters, first_groups, seed, seeds, "
      "test_seed, rotation, policy, network, drops, unreachable, "
      "watch_saves, watch_silences, no_snapshots, draw_snapshots, "
+     "draw_delay_ms, "
      "snapshot_every, service, max_raft_state, steps, then_ms, breaks, "
      "minimal, origin"},
     {HEAD "\"steps\": []}", "f:2: steps: must be a list of 1 to 1000 steps"},

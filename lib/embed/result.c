@@ -252,11 +252,12 @@ struct raftlab_result result_of_run(const struct ended_run *ended)
     }
 
     /* Those checks are about Raft, and the reference is not under test. */
-    char *unchecked = gaps_unchecked_text(&ended->lab->verdict->gaps);
-    if (judged.outcome == RAFTLAB_PASSED && result.has_own_raft && unchecked) {
-        text_put(&text, "\nnot checked: %s", unchecked);
+    const struct gaps *gaps = &ended->lab->verdict->gaps;
+    if (judged.outcome == RAFTLAB_PASSED && result.has_own_raft &&
+        gaps->unchecked != 0) {
+        text_put(&text, "\nnot checked: ");
+        gaps_put_unchecked(&text, gaps);
     }
-    free(unchecked);
 
     result.warnings = put_warnings(&text, ended, judged.outcome);
     return result;

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "tester/util/text.h"
 
 enum { NO_REASON = UINT8_MAX };
 
@@ -57,7 +56,7 @@ void gaps_merge(struct gaps *all, const struct gaps *run)
     }
 }
 
-char *gaps_unchecked_text(const struct gaps *gaps)
+void gaps_put_unchecked(struct text *to, const struct gaps *gaps)
 {
     static const char *const sentences[UNCHECKED_KINDS] = {
         [UNCHECKED_AS_GRADED] = "anything that the file does not ask for, as "
@@ -77,11 +76,11 @@ char *gaps_unchecked_text(const struct gaps *gaps)
                               "because the time limit is too short",
     };
 
-    char *text = NULL;
+    const char *separator = "";
     for (int why = 0; why < UNCHECKED_KINDS; why++) {
         if (gaps->unchecked >> why & 1) {
-            text_add(&text, "%s%s", text ? "; " : "", sentences[why]);
+            text_put(to, "%s%s", separator, sentences[why]);
+            separator = "; ";
         }
     }
-    return text;
 }

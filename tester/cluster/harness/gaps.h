@@ -10,6 +10,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/text.h"
+
 /* Why a check was off. gaps.c has a sentence for each. */
 enum unchecked {
     UNCHECKED_AS_GRADED,
@@ -45,8 +47,7 @@ const char *gaps_idle(const struct gaps *gaps, size_t at);
  * that did nothing in both. */
 void gaps_merge(struct gaps *all, const struct gaps *run);
 
-/* The checks that were off, as words that can follow "not checked:", to be
- * freed with free(). NULL: all were on. */
-char *gaps_unchecked_text(const struct gaps *gaps);
+/* Add the checks that were off, as words that can follow "not checked:". */
+void gaps_put_unchecked(struct text *to, const struct gaps *gaps);
 
 #endif

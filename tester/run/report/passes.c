@@ -10,6 +10,8 @@
 #include "tester/run/report/print_failure.h"
 #include "tester/util/text.h"
 
+enum { UNCHECKED_BYTES = 1024 };
+
 static bool has_gaps(const struct tally *result)
 {
     return result->gaps && result->test->scenario && result->failed == 0;
@@ -22,11 +24,11 @@ void passes_print_gaps(const struct tally *result, bool verbose)
         return;
     }
 
-    char *unchecked = gaps_unchecked_text(result->gaps);
-    if (unchecked) {
+    char unchecked[UNCHECKED_BYTES] = "";
+    gaps_put_unchecked(&TEXT_IN(unchecked), result->gaps);
+    if (unchecked[0] != '\0') {
         printf("not checked: %s\n", unchecked);
     }
-    free(unchecked);
 
     const struct scenario *scenario = result->test->scenario;
     char *lines = NULL;
@@ -52,11 +54,11 @@ void passes_put_gaps(json_t *row, const struct tally *result)
         return;
     }
 
-    char *unchecked = gaps_unchecked_text(result->gaps);
-    if (unchecked) {
+    char unchecked[UNCHECKED_BYTES] = "";
+    gaps_put_unchecked(&TEXT_IN(unchecked), result->gaps);
+    if (unchecked[0] != '\0') {
         json_object_set_new(row, "not_checked", json_string(unchecked));
     }
-    free(unchecked);
 
     json_t *steps = json_array();
     for (size_t at = 0; at < result->test->scenario->count; at++) {

@@ -129,7 +129,7 @@ static const struct words words[KEY_OBJECT + 1] = {
     [KEY_DISK] = WORDS(0, "open", "held", "failing"),
     [KEY_KINDS] = WORDS(1, "requests", "replies"),
     [KEY_EXPECTED] = WORDS(0, "a commit", "no new leader",
-                           "an answer to each call", "no lag"),
+                           "an answer to each call", "an end to the lag"),
     [KEY_TRIGGER] = WORDS(1, "a request", "a new request", "a reply", "a save",
                           "an apply", "a commit", "a new term", "a new leader"),
     [KEY_PART] = WORDS(0, "disk", "service", "network"),

@@ -53,7 +53,10 @@ static struct bad_memory describe(struct text *text,
 {
     const struct verdict *verdict = with_lines(ended);
     const struct code_site *origin = site_of_block(&verdict->sites);
-    struct bad_memory found = {.has_access = true, .at = verdict->run.now};
+    struct bad_memory found = {.has_access = true,
+                               .at = verdict->run.now,
+                               .hash = verdict->run.hash,
+                               .steps = verdict->run.steps};
     if (verdict->sites.count > 0) {
         found.site = verdict->sites.at[0];
     }
@@ -91,6 +94,8 @@ static enum repeat_result run(struct fenced_run *fenced, struct runner_job job,
     if (verdict->kind == VERDICT_HEAP &&
         strcmp(verdict->rule, SIM_FENCE_RULE) == 0) {
         fenced->found = describe(fenced->text, verdict);
+        fenced->found.side = fenced->side;
+        fenced->found.fill = fenced->fill;
         again.result = REPEAT_NOT_RUN;
     } else if (verdict->kind == VERDICT_CRASH) {
         fenced->crash = with_lines(verdict)->sites.end;

@@ -5,6 +5,7 @@
 #define TESTER_DEBUG_DIAGNOSE_BAD_MEMORY_H
 
 #include "base/text.h"
+#include "sim/heap/fence.h"
 #include "tester/run/process/runner.h"
 
 struct bad_memory {
@@ -12,6 +13,12 @@ struct bad_memory {
     sim_ns at;             /* at this time */
     bool is_erratic;       /* the run depends on addresses or on fresh memory */
     struct code_site site; /* of the access */
+
+    /* How to repeat an access that a fence has caught, and how that run ends.
+     */
+    enum sim_fence side;
+    uint8_t fill;
+    uint64_t hash, steps;
 };
 
 /* Add a line about the first finding, which may or may not have caused the

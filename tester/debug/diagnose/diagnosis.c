@@ -197,6 +197,7 @@ static void find_bad_memory(struct diagnosis *diagnosis, struct runner_job job,
     struct bad_memory found =
         bad_memory_find(&TEXT_IN(findings->also_found), job);
     findings->is_erratic |= found.is_erratic;
+    diagnosis->fenced = found;
     /* An access with its line says more than that the run is erratic. */
     if (!found.has_access && options.solution &&
         recordable_instrument(options.solution, options.is_patient, &job)) {

@@ -4,6 +4,7 @@
 #ifndef TESTER_DEBUG_DIAGNOSE_DIAGNOSIS_H
 #define TESTER_DEBUG_DIAGNOSE_DIAGNOSIS_H
 
+#include "tester/debug/diagnose/bad_memory.h"
 #include "tester/run/process/runner.h"
 #include "tester/run/report/results.h"
 
@@ -24,6 +25,7 @@ struct diagnosis {
     /* The place of the bad access that findings.also_found describes, if any.
      */
     struct code_site bad_access;
+    struct bad_memory fenced; /* what the guard pages have found */
 };
 
 /* How much a diagnosis looks for. Guard pages (bad_memory.h) cost more than the

@@ -5,6 +5,7 @@
 #define TESTER_DEBUG_FOLLOW_EXPLANATION_H
 
 #include "tester/cluster/harness/steps.h"
+#include "tester/debug/follow/crash_facts.h"
 #include "tester/debug/follow/statements.h"
 
 enum {
@@ -49,6 +50,7 @@ struct quote quote_at(const struct source_lines *sources,
 struct excerpt {
     size_t count;
     struct quote at[QUOTES_MAX];
+    struct crash_values values; /* only the excerpt of a crash has any */
 };
 
 /* A screen gives its rows to items in this order. */
@@ -87,6 +89,7 @@ struct conditions {
 struct explanation {
     char heading[SENTENCE_BYTES];
     bool is_of_cost; /* a course's rule about traffic or latency was broken */
+    struct in_hand in_hand; /* of the thread that has crashed */
     bool has_faults;
     struct steps faults; /* the last ones before the operation that failed */
     size_t item_count;

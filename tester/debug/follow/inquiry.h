@@ -4,6 +4,7 @@
 #define TESTER_DEBUG_FOLLOW_INQUIRY_H
 
 #include "tester/cluster/harness/verdict.h"
+#include "tester/debug/diagnose/bad_memory.h"
 
 enum inquiry_kind {
     INTO_SERVICE,  /* the failure of a service or of a course's protocol */
@@ -24,8 +25,9 @@ struct inquiry {
     bool is_refusing; /* that server keeps refusing a Raft's requests */
     bool is_of_size;  /* a service has saved too much */
     struct moment moment;
-    sim_ns stuck_since;            /* 0: the run is not known to be stuck */
-    const struct code_site *place; /* of the mistake or of the bad access */
+    sim_ns stuck_since;              /* 0: the run is not known to be stuck */
+    const struct code_site *place;   /* of the mistake or of the bad access */
+    const struct bad_memory *fenced; /* what the guard pages have found */
     bool is_assumed; /* the mistake rests on guessed names, so it is no proof */
 };
 

@@ -79,6 +79,12 @@ static void put_brief_members(struct text *to, const struct members *members,
     text_put(to, "}");
 }
 
+void message_put(struct text *to, const struct labrpc_event *rpc)
+{
+    struct members members = members_of(rpc->type, rpc->content);
+    put_brief_members(to, &members, rpc->is_reply);
+}
+
 /* ---- What a trace keeps of a message -------------------------------------*/
 
 static bool has(struct bytes bytes, const struct needle *needle)

@@ -309,42 +309,15 @@ struct noting {
     struct inquiry inquiry;
 };
 
-/* Add the last message that reached a server, which must have had one. */
-static void put_input(const struct witness *w, struct text *text, int server)
-{
-    const struct seen *seen = &w->servers[server];
-    const struct passage *input = &seen->input;
-    if (seen->input_kind == GOT_FAILURE) {
-        text_put(text, "a failed call to server %d with its ", input->to);
-    } else if (seen->input_kind == GOT_REPLY) {
-        text_put(text, "server %d's reply to its ", input->to);
-    } else if (input->from == server) {
-        text_put(text, "its own ");
-    } else {
-        text_put(text, "server %d's ", input->from);
-    }
-    put_passage(text, input);
-}
-
 /* A fatal signal would leave no time for it later. */
 static void take_notes(void *context, const struct event *event)
 {
     const struct noting *noting = context;
     const struct witness *w = noting->w;
     struct diagnosed *found = &w->lab->verdict->diagnosed;
-    int crashed = noting->inquiry.crashed;
+    (void)event;
     if (w->now + SIM_SECOND >= noting->inquiry.end) {
         take_blame(found, forbidden_steps_blame(w, noting->inquiry.broken));
-    }
-    if (crashed >= 0 && crashed < w->count && event->kind != EVENT_LOG) {
-        const struct seen *seen = &w->servers[crashed];
-        struct text text = TEXT_IN(found->last_seen);
-        found->last_seen[0] = '\0';
-        if (seen->input.call != 0 && !w->lab->test->service) {
-            text_put(&text, "server %d's last input, at %.3f s, was ", crashed,
-                     seconds(seen->input_at));
-            put_input(w, &text, crashed);
-        }
     }
 }
 

@@ -522,7 +522,7 @@ void excerpt_of(struct excerpt *excerpt, const struct facts *facts,
         .excerpt = excerpt,
     };
     in.frames = lab_xcalloc(in.runs.frame_count + 1, sizeof(*in.frames));
-    excerpt->count = 0;
+    excerpt->count = excerpt->values.count = 0;
 
     read_turn(&in);
     join_jumps(&in);

@@ -1,39 +1,138 @@
 /* explain_places.c - quotes the places of a crash, a deadlock or a bad access.
- * Layer: tester/debug/follow. See account.h. The places are known without a
- * trace, so the lines before each are those of the source, run or not. */
+ * Layer: tester/debug/follow. See places.h. The place at which the run has
+ * ended gets a scene from a repetition, and the others one from the code alone.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+
 #include "base/assert.h"
-#include "tester/debug/follow/account.h"
+#include "tester/debug/follow/places.h"
 #include "tester/util/text.h"
 
-enum { LINES_BEFORE = 12, FRAMES = SITE_CALLERS + 1 };
+enum { WATCHED_STEPS = 20000 }; /* of the scheduler, before the end */
 
-/* Quote a line and those before it. Nearer lines count as later ones, and so do
- * those of a frame with fewer callees. */
-static void quote_frame(struct excerpt *excerpt,
-                        const struct source_lines *sources,
-                        const struct code_row *row, uint32_t callees)
+struct telling {
+    struct explanation *to;
+    const struct source_lines *sources;
+    int servers;
+    struct scene seen; /* without frames: the repetition has shown nothing */
+};
+
+/* ---- The repetition ------------------------------------------------------*/
+
+/* A bad access is repeated with the fences that have caught it. */
+static void watch_end(struct telling *in, const struct followed_run *run,
+                      const struct inquiry *inquiry)
 {
-    uint32_t line = row->line;
-    for (uint32_t count = 0; line > 0 && count < LINES_BEFORE;) {
-        struct statement statement = statement_at(sources, row->file, line);
-        if (count > 0 && statement.indent == 0 && statement.text[0] != '\0') {
-            return; /* the function begins */
-        }
-        line = statement.first - 1;
-        if (count > 0 && strlen(statement.text) <= 1) {
-            continue;
-        }
+    const struct bad_memory *fenced = inquiry->fenced;
+    bool is_fenced = fenced->has_access;
+    uint64_t steps = is_fenced ? fenced->steps : inquiry->verdict->run.steps;
+    struct locals *locals = variables_locals(
+        run->solution,
+        is_fenced ? &fenced->site : &inquiry->verdict->sites.end);
+    struct scene_plan plan = {
+        .sources = in->sources,
+        .locals = locals,
+        .first_step = steps > WATCHED_STEPS ? steps - WATCHED_STEPS : 0,
+        .is_fenced = is_fenced,
+        .side = fenced->side,
+    };
 
-        struct quote *quote = excerpt_add(excerpt, sources, row, statement);
-        LAB_ASSERT(quote);
-        bool ends_section = count == 1 && statement.kind == STATEMENT_UNLOCK;
-        quote->bearing = count > 0 && !ends_section ? RAN_BESIDE
-                         : count + callees > 0      ? LEADS_TO_EVENT
-                                                    : MAKES_EVENT;
-        quote->began = FRAMES - callees;
-        quote->ran = (LINES_BEFORE - count++) * FRAMES - callees;
+    struct bytes written;
+    struct runner_job job = run->job;
+    job.run.fill = is_fenced ? fenced->fill : job.run.fill;
+    enum repeat_result result = variables_repeat(
+        run->solution, job, (struct repetition){scene_begin, &plan, true},
+        is_fenced ? fenced->hash : run->hash, &written);
+    if (result != REPEAT_SAME ||
+        !scene_read(&in->seen, written, in->sources->code)) {
+        in->seen.frame_count = 0;
+    }
+
+    bytes_free(&written);
+    free(locals);
+}
+
+static const struct code_row *row_of(const struct telling *in,
+                                     const struct scene *scene, uint32_t frame)
+{
+    return &in->sources->code->rows[scene->frames[frame].rows[0]];
+}
+
+/* Two builds may crash at different lines, even with the same hash. */
+static bool was_seen(const struct telling *in, const struct scene *known)
+{
+    bool is_same = in->seen.frame_count > 0;
+    for (uint32_t i = 0;
+         is_same && i < in->seen.frame_count && i < known->frame_count; i++) {
+        const struct code_row *seen = row_of(in, &in->seen, i);
+        const struct code_row *row = row_of(in, known, i);
+        is_same = seen->function == row->function &&
+                  statement_at(in->sources, seen->file, seen->line).first ==
+                      statement_at(in->sources, row->file, row->line).first;
+    }
+    return is_same;
+}
+
+/* ---- Sentences -----------------------------------------------------------*/
+
+static void put_party(struct text *to, int host, int servers)
+{
+    if (host < 0) {
+        text_put(to, "the test");
+    } else if (host < servers) {
+        text_put(to, "server %d", host);
+    } else {
+        text_put(to, "clerk %d", host - servers);
     }
 }
+
+static void put_in_hand(struct text *to, const struct in_hand *hand,
+                        int servers)
+{
+    if (hand->kind == HAS_NOTHING) {
+        return;
+    }
+
+    text_put(to, hand->kind == HAS_REQUEST ? ", while " : ", after ");
+    put_party(to, hand->host, servers);
+    if (hand->kind == HAS_REQUEST) {
+        text_put(to, " handled %s %s from ", hand->method, hand->request);
+        put_party(to, hand->peer, servers);
+    } else if (hand->kind == HAS_REPLY || hand->kind == HAS_NO_REPLY) {
+        text_put(to, " got %s from ",
+                 hand->kind == HAS_REPLY ? hand->reply : "no reply");
+        put_party(to, hand->peer, servers);
+        text_put(to, " for its %s %s", hand->method, hand->request);
+    } else {
+        text_put(to, " took %s %" PRIu64 " with apply_take()",
+                 hand->kind == HAS_ENTRY ? "entry" : "snapshot", hand->index);
+    }
+}
+
+/* Name the line, since no mark may point to it. */
+static void put_line(struct text *to, const struct telling *in,
+                     const struct scene *scene, uint32_t subject)
+{
+    const struct code_row *row = row_of(in, scene, subject);
+    if (subject > 0) {
+        uint16_t callee = row_of(in, scene, subject - 1)->function;
+        text_put(to, " in the call of %s()",
+                 in->sources->code->functions[callee]);
+    }
+    text_put(to, " at line %" PRIu32,
+             statement_at(in->sources, row->file, row->line).first);
+}
+
+/* ---- Items ---------------------------------------------------------------*/
+
+/* What the statement at a place has done. */
+enum guilt {
+    ONLY_WAS_THERE,
+    HAS_MISUSED,
+    HAS_FAULTED, /* but in an accessor, that may be the fault of a caller */
+    HAS_NOTICED, /* an assertion, or a call of abort() */
+};
 
 static bool is_told(const struct explanation *to, const struct code_row *row)
 {
@@ -47,34 +146,42 @@ static bool is_told(const struct explanation *to, const struct code_row *row)
     return false;
 }
 
-static void tell_place(struct explanation *to,
-                       const struct source_lines *sources,
-                       const struct code_site *site, const char *deed,
-                       bool is_damage)
+static void tell_place(struct telling *in, const struct code_site *site,
+                       const char *deed, enum guilt guilt)
 {
-    const struct code_row *row =
-        code_row_of(sources->code, site->function, site->line);
-    if (!row || is_told(to, row)) {
+    struct explanation *to = in->to;
+    struct scene known;
+    if (!scene_of_site(&known, in->sources, site) ||
+        is_told(to, row_of(in, &known, 0))) {
         return;
     }
+
+    /* Only the first place can be the one at which the repetition has ended. */
+    bool is_seen = to->item_count == 0 && was_seen(in, &known);
+    const struct scene *scene = is_seen ? &in->seen : &known;
+    uint32_t subject = scene_subject(scene, in->sources);
 
     LAB_ASSERT(to->item_count < ITEMS_MAX);
     struct item *item = &to->items[to->item_count];
     memset(item, 0, sizeof(*item));
     item->part = WENT_WRONG;
     item->order = (uint32_t)to->item_count++;
-    text_put(&TEXT_IN(item->sentence), "%s here:", deed);
+    scene_quote(&item->excerpt, scene, in->sources);
+    item->excerpt.at[0].is_marked =
+        guilt == HAS_MISUSED || (guilt == HAS_FAULTED && subject == 0);
 
-    quote_frame(&item->excerpt, sources, row, 0);
-    item->excerpt.at[0].is_marked = is_damage;
-    for (uint32_t i = 0; i < SITE_CALLERS; i++) {
-        row = code_row_of(sources->code, site->callers[i].function,
-                          site->callers[i].line);
-        if (row) {
-            quote_frame(&item->excerpt, sources, row, i + 1);
-        }
+    struct text text = TEXT_IN(item->sentence);
+    text_put(&text, "%s", deed);
+    if (guilt >= HAS_FAULTED || is_seen) {
+        put_line(&text, in, scene, guilt >= HAS_FAULTED ? subject : 0);
+    } else {
+        text_put(&text, " here");
     }
-    excerpt_sort(&item->excerpt);
+    if (is_seen) {
+        to->in_hand = scene->in_hand;
+        put_in_hand(&text, &to->in_hand, in->servers);
+    }
+    text_put(&text, ":");
 
     /* The lines around two places in one function appear with the first. */
     for (const struct item *told = to->items; told < item; told++) {
@@ -107,25 +214,47 @@ static bool is_misuse(const struct verdict *verdict, uint32_t number)
     }
 }
 
-void explain_places(struct explanation *to, const struct inquiry *inquiry,
+static enum guilt guilt_of_death(const struct verdict *verdict)
+{
+    const char *what = verdict->run.what;
+    bool has_noticed = verdict->kind == VERDICT_CRASH &&
+                       (text_begins_with(what, "abort") ||
+                        strcasestr(what, "assertion") != NULL);
+    return has_noticed ? HAS_NOTICED : HAS_FAULTED;
+}
+
+void explain_places(struct explanation *to, const struct followed_run *run,
+                    const struct inquiry *inquiry,
                     const struct source_lines *sources)
 {
     const struct verdict *verdict = inquiry->verdict;
     const struct code_sites *sites = &verdict->sites;
+    struct telling in = {
+        .to = to, .sources = sources, .servers = run->job.test->servers};
     bool has_died = verdict->kind == VERDICT_CRASH ||
                     verdict->kind == VERDICT_EXIT ||
                     (verdict->kind == VERDICT_MISUSE && sites->count == 0);
 
     /* After a bad access, even correct code may crash. */
     bool is_intact = inquiry->place->line == 0;
-    tell_place(to, sources, inquiry->place, "the bad access was", true);
+    bool has_misused_heap = verdict->kind == VERDICT_HEAP && sites->count > 0 &&
+                            sites->at[0].role == SIM_ACTS;
+    if (!run->job.run.settings.race &&
+        (is_intact ? has_died || has_misused_heap
+                   : inquiry->fenced->has_access)) {
+        watch_end(&in, run, inquiry);
+    }
 
+    tell_place(&in, inquiry->place, "the bad access was", HAS_FAULTED);
     if (has_died || (sites->count == 0 && is_intact)) {
-        tell_place(to, sources, &sites->end, "the run ended",
-                   has_died && is_intact);
+        tell_place(&in, &sites->end, "the run ended",
+                   !has_died   ? ONLY_WAS_THERE
+                   : is_intact ? guilt_of_death(verdict)
+                               : HAS_NOTICED);
     }
     for (uint32_t i = 0; i < sites->count; i++) {
-        tell_place(to, sources, &sites->at[i], sites->at[i].deed,
-                   is_intact && is_misuse(verdict, i));
+        tell_place(&in, &sites->at[i], sites->at[i].deed,
+                   is_intact && is_misuse(verdict, i) ? HAS_MISUSED
+                                                      : ONLY_WAS_THERE);
     }
 }

@@ -8,6 +8,7 @@
 #include "tester/debug/follow/account.h"
 #include "tester/debug/follow/layers.h"
 #include "tester/debug/follow/messages.h"
+#include "tester/debug/follow/places.h"
 #include "tester/debug/variables/leaf_value.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/util/text.h"
@@ -228,7 +229,7 @@ void follow_run(struct followed_run run, const struct inquiry *inquiry,
     layers_find(&sources, run.job.test);
 
     if (sources.code && inquiry->kind == INTO_CRASH) {
-        explain_places(to, inquiry, &sources);
+        explain_places(to, &run, inquiry, &sources);
     } else if (sources.code && take_survey(&survey, &run)) {
         to->faults = survey.faults;
         to->has_faults = true;

@@ -78,15 +78,18 @@ static void advance(struct walk *walk)
     frame->at = to;
 }
 
-static void take_move(struct walk *walk, const struct journal *trace)
+/* Returns whether the move lies on a line, which is then that of the last run.
+ */
+static bool take_move(struct walk *walk, const struct move *move)
 {
-    const struct move *move = walk->move;
+    walk->before = walk->move;
+    walk->move = move;
     uint32_t count = walk->runs.count;
     bool calls = move->kind == SIM_CALLS || move->kind == MOVE_FRAME;
     if (walk->lost > 0 || (calls && walk->depth + 1 == FRAMES_MAX)) {
         walk->lost += calls;
         walk->lost -= move->kind == SIM_RETURNS;
-        return;
+        return false;
     }
     if (move->offset > 0) {
         advance(walk);
@@ -99,10 +102,18 @@ static void take_move(struct walk *walk, const struct journal *trace)
             (struct frame){++walk->runs.frame_count, caller, 0};
     } else if (move->kind == SIM_RETURNS && walk->depth > 0) {
         walk->depth--;
-    } else if (move->cell > 0 && has_line) {
-        walk->runs.at[walk->runs.count - 1].load =
-            journal_write_before(trace, move->cell, move->order);
     }
+    return has_line;
+}
+
+struct runs runs_of_moves(const struct code_map *code, const struct move *moves,
+                          size_t count)
+{
+    struct walk walk = {.code = code};
+    for (size_t i = 0; i < count; i++) {
+        take_move(&walk, &moves[i]);
+    }
+    return walk.runs;
 }
 
 static size_t runs_before(const struct runs *all, uint32_t order)
@@ -184,10 +195,10 @@ struct runs runs_of(const struct facts *facts,
     struct walk walk = {.code = sources->code,
                         .blurred = turn_at(facts, turn)->blurred};
     for (uint32_t i = 1; turn > 0 && i < trace->moves.count; i++) {
-        if (trace->moves.at[i].turn == turn) {
-            walk.move = &trace->moves.at[i];
-            take_move(&walk, trace);
-            walk.before = walk.move;
+        const struct move *move = &trace->moves.at[i];
+        if (move->turn == turn && take_move(&walk, move) && move->cell > 0) {
+            walk.runs.at[walk.runs.count - 1].load =
+                journal_write_before(trace, move->cell, move->order);
         }
     }
     if (walk.runs.count > 0) {

@@ -31,6 +31,10 @@ struct runs runs_of(const struct facts *facts,
                     const struct source_lines *sources, uint32_t turn,
                     uint32_t field);
 
+/* The runs of one thread's moves, without loads and writes. */
+struct runs runs_of_moves(const struct code_map *code, const struct move *moves,
+                          size_t count);
+
 struct author_run {
     size_t run;      /* SIZE_MAX: none is known */
     bool is_certain; /* no other statement can have caused the event */

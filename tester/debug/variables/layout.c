@@ -60,14 +60,17 @@ bool layout_is_library(const struct layout *layout, uint32_t offset)
 
 enum { SHAPE_BYTES_MAX = 1 << 28 };
 
-/* These types of libc and of the framework hold no state of the solution. */
+/* These types of libc and of the framework hold no state of the solution. But a
+ * statement may read the numbers in a configuration. */
 static const char foreign[] =
     " pthread_mutex_t pthread_cond_t pthread_t pthread_rwlock_t pthread_once_t"
     " pthread_key_t pthread_spinlock_t pthread_barrier_t pthread_attr_t"
     " pthread_mutexattr_t pthread_condattr_t sem_t mtx_t cnd_t thrd_t FILE"
-    " raft_config kv_config rsm_config rsm_machine clerk_config shardkv_config"
-    " shardkv1_config directory thread_group record_type record_field"
-    " server_config labrpc_method ";
+    " rsm_machine directory thread_group record_type record_field"
+    " labrpc_method ";
+static const char configurations[] =
+    " raft_config kv_config rsm_config clerk_config shardkv_config"
+    " shardkv1_config server_config ";
 
 /* ---- Entries of DWARF ----------------------------------------------------*/
 
@@ -77,11 +80,13 @@ const char *die_name(Dwarf_Die *die)
     return name ? name : "";
 }
 
-static bool is_foreign(Dwarf_Die *type)
+static bool is_foreign(const struct reading *in, Dwarf_Die *type)
 {
     char word[LAYOUT_NAME_BYTES];
     snprintf(word, sizeof(word), " %s ", die_name(type));
-    return strlen(word) < sizeof(word) - 1 && strstr(foreign, word);
+    return strlen(word) < sizeof(word) - 1 &&
+           (strstr(foreign, word) ||
+            (!in->shows_configurations && strstr(configurations, word)));
 }
 
 /* Find a definition at the top level of any source file. */
@@ -109,7 +114,7 @@ enum found die_type(struct reading *in, Dwarf_Die die, Dwarf_Die *type)
         if (!dwarf_attr_integrate(&die, DW_AT_type, &attribute)) {
             return FOUND_VOID;
         }
-        if (!dwarf_formref_die(&attribute, type) || is_foreign(type)) {
+        if (!dwarf_formref_die(&attribute, type) || is_foreign(in, type)) {
             return FOUND_NOTHING;
         }
         int tag = dwarf_tag(type);
@@ -468,7 +473,7 @@ static bool is_writable(Elf *elf, uint64_t address)
     return writable;
 }
 
-static void read_globals(struct reading *in, Elf *elf)
+void layout_read_globals(struct reading *in)
 {
     struct layout *layout = in->layout;
     Dwarf_CU *at = NULL;
@@ -482,7 +487,7 @@ static void read_globals(struct reading *in, Elf *elf)
                 strcmp(die_name(&die), "record_unit") == 0 || /* record.h */
                 (cxx_is_unit(&unit) &&
                  (die_is_instance(&die, "lab_") || cxx_is_foreign(&die))) ||
-                !is_writable(elf, address) ||
+                !is_writable(in->elf, address) ||
                 die_type(in, die, &type) != FOUND_TYPE) {
                 continue;
             }
@@ -495,35 +500,46 @@ static void read_globals(struct reading *in, Elf *elf)
     }
 }
 
-void layout_read(struct layout *layout, const void *file, size_t bytes,
-                 const char *const makers[LAYOUT_ROOTS])
+void layout_begin(struct reading *in, const void *file, size_t bytes)
 {
-    struct reading in = {.layout = layout};
     elf_version(EV_CURRENT);
     /* The interface lacks a const; libelf only reads. */
-    Elf *elf = elf_memory((char *)(uintptr_t)file, bytes);
-    in.dwarf = elf ? dwarf_begin_elf(elf, DWARF_C_READ, NULL) : NULL;
-    layout->shape_count = 1;
-    layout->has_debug_information = in.dwarf != NULL;
-    if (in.dwarf) {
-        for (int i = 0; i < LAYOUT_ROOTS; i++) {
-            layout->roots[i] = root_of(&in, makers[i]);
-        }
-        read_globals(&in, elf);
-        layout_read_functions(layout, in.dwarf);
-    }
+    in->elf = elf_memory((char *)(uintptr_t)file, bytes);
+    in->dwarf = in->elf ? dwarf_begin_elf(in->elf, DWARF_C_READ, NULL) : NULL;
+    in->layout->shape_count = 1;
+    in->layout->has_debug_information = in->dwarf != NULL;
+}
+
+void layout_end(struct reading *in)
+{
+    struct layout *layout = in->layout;
     for (uint32_t i = 1; i < layout->shape_count; i++) {
         struct shape *shape = &layout->shapes[i];
         shape->first_leaf = layout->leaf_count;
         shape->is_polymorphic =
-            dwarf_hasattr(&in.types[i], DW_AT_containing_type);
-        if (in.maps[i]) {
-            layout_flatten_node(&in, i);
+            dwarf_hasattr(&in->types[i], DW_AT_containing_type);
+        if (in->maps[i]) {
+            layout_flatten_node(in, i);
         } else {
-            layout_flatten(&in, shape, &in.types[i],
+            layout_flatten(in, shape, &in->types[i],
                            (struct leaf){.size = shape->size}, 0);
         }
     }
-    dwarf_end(in.dwarf);
-    elf_end(elf);
+    dwarf_end(in->dwarf);
+    elf_end(in->elf);
+}
+
+void layout_read(struct layout *layout, const void *file, size_t bytes,
+                 const char *const makers[LAYOUT_ROOTS])
+{
+    struct reading in = {.layout = layout};
+    layout_begin(&in, file, bytes);
+    if (in.dwarf) {
+        for (int i = 0; i < LAYOUT_ROOTS; i++) {
+            layout->roots[i] = root_of(&in, makers[i]);
+        }
+        layout_read_globals(&in);
+        layout_read_functions(layout, in.dwarf);
+    }
+    layout_end(&in);
 }

@@ -1,4 +1,4 @@
-/* layout_reading.h - what layout.c and layout_library.c share.
+/* layout_reading.h - what the readers of debug information share.
  * Layer: tester/debug/variables, internal; in the cage. Nothing blocks. */
 #ifndef TESTER_DEBUG_VARIABLES_LAYOUT_READING_H
 #define TESTER_DEBUG_VARIABLES_LAYOUT_READING_H
@@ -12,11 +12,21 @@ enum { NESTING_MAX = 12 };
 
 struct reading {
     struct layout *layout;
-    Dwarf *dwarf;
+    bool shows_configurations; /* such as struct raft_config */
+    Elf *elf;
+    Dwarf *dwarf; /* NULL: the file has no debug information */
     Dwarf_Die types[LAYOUT_SHAPES]; /* of the shapes */
     /* Not NULL: the shape is a node of such a map, and its type the pair. */
     const struct map_form *maps[LAYOUT_SHAPES];
 };
+
+/* Open the content of an ELF file for a zeroed layout. */
+void layout_begin(struct reading *in, const void *file, size_t bytes);
+
+void layout_read_globals(struct reading *in);
+
+/* Give all shapes their leaves, and close the file. */
+void layout_end(struct reading *in);
 
 enum found { FOUND_TYPE, FOUND_VOID, FOUND_NOTHING };
 

@@ -17,6 +17,12 @@ bool leaf_is_unset(const char *at, size_t size);
 struct value leaf_value(const struct layout *layout, const struct leaf *leaf,
                         const char *at, int server);
 
+/* The same for an integer, a bool or an enum, but without a journal: its
+ * number, and the borrowed word for that number, or NULL. */
+struct value leaf_number(const struct leaf *leaf, const char *at);
+const char *leaf_word(const struct layout *layout, const struct leaf *leaf,
+                      uint64_t bits);
+
 /* Where the elements of a link are now. */
 struct span {
     const char *at;

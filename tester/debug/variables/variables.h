@@ -10,7 +10,7 @@
 #ifndef TESTER_DEBUG_VARIABLES_VARIABLES_H
 #define TESTER_DEBUG_VARIABLES_VARIABLES_H
 
-#include "tester/debug/variables/layout.h"
+#include "tester/debug/variables/locals.h"
 #include "tester/debug/variables/views.h"
 #include "tester/run/process/repeat.h"
 #include "tester/run/process/runner.h"
@@ -60,6 +60,11 @@ void variables_free(struct variables *variables);
  * it has none. That of a service leaves out its Raft. */
 struct layout *variables_layout(const struct recordable *solution,
                                 const struct lab_test *test, bool of_service);
+
+/* The local variables of the instrumented build, for the caller to free. Those
+ * of the site's functions have their types. */
+struct locals *variables_locals(const struct recordable *solution,
+                                const struct code_site *scene);
 
 struct repetition {
     /* Runs in the cage before the test, and may write to this descriptor. */

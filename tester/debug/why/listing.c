@@ -11,6 +11,8 @@
 
 #include <string.h>
 
+#include "tester/util/text.h"
+
 enum { GUTTER = 12, HANGING = 4, INDENT_MOST = 16, STATEMENT_ROWS = 3 };
 
 /* The quotes of an excerpt that are still to be printed. */
@@ -46,9 +48,32 @@ static const char *print_row(const char *gutter, size_t indent,
     return text + size + strspn(text + size, " ");
 }
 
+/* Print a list of values in comments, and break it only after its commas. A
+ * value that is too long for a row is left out, since a cut one would be false.
+ */
+static void print_list(const char *list, size_t indent, size_t width, FILE *to)
+{
+    size_t room = width - GUTTER - indent - strlen("// ");
+    while (*list != '\0') {
+        size_t size = 0, next = strcspn(list, ",");
+        while (next <= room && size < next) {
+            size = next;
+            next += list[next] == ',' ? 1 + strcspn(list + next + 1, ",") : 0;
+        }
+
+        if (size > 0) {
+            fprintf(to, "%*s | %*s// %.*s\n", GUTTER - 3, "", (int)indent, "",
+                    (int)size, list);
+        }
+        list += size > 0 ? size : next;
+        list += strspn(list, ", ");
+    }
+}
+
+/* `read` has the values of a crash, which take as many rows as they need. */
 static void print_quote(const struct listing *listing,
-                        const struct quote *quote, size_t indent,
-                        bool follows_gap, FILE *to)
+                        const struct quote *quote, const char *read,
+                        size_t indent, bool follows_gap, FILE *to)
 {
     size_t width = listing->width;
     char number[16], gutter[24], values[sizeof(quote->values) + 8];
@@ -57,7 +82,7 @@ static void print_quote(const struct listing *listing,
              quote->statement.first % 100000);
     snprintf(gutter, sizeof(gutter), "%c %7s", quote->is_marked ? '>' : ' ',
              number);
-    snprintf(values, sizeof(values), "// %s", quote->values);
+    snprintf(values, sizeof(values), "// %s", read[0] ? read : quote->values);
 
     const char *rest = quote->statement.text;
     for (int i = 1;
@@ -68,11 +93,14 @@ static void print_quote(const struct listing *listing,
     }
 
     snprintf(row, sizeof(row), "%s  %s", rest, values);
-    bool fits =
-        quote->values[0] != '\0' && GUTTER + indent + strlen(row) <= width;
+    bool has_values = read[0] != '\0' || quote->values[0] != '\0';
+    bool fits = has_values && GUTTER + indent + strlen(row) <= width;
     print_row(gutter, indent, fits ? row : rest, width, true, to);
+
     bool gets_row = quote->is_unreadable || quote == listing->foremost;
-    if (gets_row && !fits && quote->values[0] != '\0') {
+    if (read[0] != '\0' && !fits) {
+        print_list(read, indent, width, to);
+    } else if (gets_row && !fits && has_values) {
         print_row("", indent, values, width, true, to);
     }
 }
@@ -84,8 +112,56 @@ void listing_print_condition(const struct condition *condition,
     fprintf(to, "  in %s(), %s: %u of %u failing and %u of %u passing\n",
             quote->function, quote->file, condition->took.failing, runs.failing,
             condition->took.passing, runs.passing);
-    print_quote(&(struct listing){.width = width, .foremost = quote}, quote, 0,
-                false, to);
+    print_quote(&(struct listing){.width = width, .foremost = quote}, quote, "",
+                0, false, to);
+}
+
+/* ---- The values of a crash -----------------------------------------------*/
+
+/* Append those of a statement, or else the arguments that go with it, as long
+ * as each fits whole. */
+static void put_values(struct text *to, const struct crash_values *values,
+                       const struct statement *statement, bool are_arguments)
+{
+    static const char *const verbs[IS_KINDS] = {[IS_ARGUMENT] = "is",
+                                                [IS_READ] = "is",
+                                                [IS_LENGTH] = "has length",
+                                                [IS_ROOM] = "has room for"};
+    const char *begin = to->at;
+
+    for (uint32_t i = 0; i < values->count; i++) {
+        const struct crash_value *value = &values->at[i];
+        char words[3 * CRASH_NAME_BYTES];
+        snprintf(words, sizeof(words), "%s%s %s %s", to->at > begin ? ", " : "",
+                 value->name, verbs[value->kind], value->value);
+
+        if (value->file == statement->file && value->line == statement->first &&
+            (value->kind == IS_ARGUMENT) == are_arguments &&
+            strlen(words) < (size_t)(to->end - to->at)) {
+            text_put(to, "%s", words);
+        }
+    }
+}
+
+static void print_heading(const struct excerpt *excerpt,
+                          const struct quote *any, size_t width, FILE *to)
+{
+    char arguments[sizeof(any->values)] = "";
+    struct text text = TEXT_IN(arguments);
+    for (size_t i = 0; i < excerpt->count; i++) {
+        if (quotes_share_function(&excerpt->at[i], any)) {
+            put_values(&text, &excerpt->values, &excerpt->at[i].statement,
+                       true);
+        }
+    }
+
+    int used = fprintf(to, "      in %s(), %s:", any->function, any->file);
+    bool fits = (size_t)used + strlen("  // ") + strlen(arguments) <= width;
+    if (fits && arguments[0] != '\0') {
+        fprintf(to, "  // %s", arguments);
+    }
+    fputc('\n', to);
+    print_list(fits ? "" : arguments, 0, width, to);
 }
 
 /* ---- One function --------------------------------------------------------*/
@@ -131,7 +207,7 @@ static void print_function(struct listing *listing, struct choice *choice,
     }
 
     if (!listing->named || !quotes_share_function(listing->named, any)) {
-        fprintf(to, "      in %s(), %s:\n", any->function, any->file);
+        print_heading(choice->excerpt, any, listing->width, to);
         listing->named = any;
     }
 
@@ -139,7 +215,11 @@ static void print_function(struct listing *listing, struct choice *choice,
     for (const struct quote *quote = first; quote;
          quote = next_in(choice, any, quote->statement.first)) {
         size_t indent = quote->statement.indent - margin;
-        print_quote(listing, quote, indent < INDENT_MOST ? indent : INDENT_MOST,
+        char read[sizeof(quote->values)] = "";
+        put_values(&TEXT_IN(read), &choice->excerpt->values, &quote->statement,
+                   false);
+        print_quote(listing, quote, read,
+                    indent < INDENT_MOST ? indent : INDENT_MOST,
                     last > 0 && quote->statement.first > last + 1, to);
         last = quote->statement.last;
     }

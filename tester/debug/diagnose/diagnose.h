@@ -31,8 +31,7 @@ struct inquiry {
     const struct rule *broken; /* NULL: the run has not failed */
     enum symptom symptom;
     bool with_sites;
-    int crashed; /* the server whose code ends the run; -1: none */
-    sim_ns end;  /* of the run */
+    sim_ns end; /* of the run */
     /* NULL, or diagnosed.guess of an earlier diagnosis, to read the run by. The
      * result counts only if it has findings.assumed. */
     const char *guess;

@@ -25,7 +25,6 @@ struct ending {
     const char *rule;
     uint64_t hash, steps;
     sim_ns now;
-    int server;
     const struct code_sites *sites;
 };
 
@@ -138,8 +137,6 @@ static void find_step(struct diagnosis *diagnosis, struct runner_job job,
         .inquiry = {.broken = broken,
                     .symptom = symptom,
                     .with_sites = with_place || symptom == LEAKING,
-                    .crashed =
-                        ending->kind == VERDICT_CRASH ? ending->server : -1,
                     .end = ending->now},
     };
     char *seen = diagnosis->findings.seen;
@@ -152,9 +149,6 @@ static void find_step(struct diagnosis *diagnosis, struct runner_job job,
     }
     struct text text = {seen + strlen(seen),
                         seen + sizeof(diagnosis->findings.seen)};
-    if (second.found.last_seen[0] != '\0') {
-        text_put(&text, "%s\n", second.found.last_seen);
-    }
     if (symptom == LEAKING && seen[0] != '\0' && diagnosis->place.near[0]) {
         text_put(&text, "that place is %s\n", diagnosis->place.near);
     }
@@ -255,17 +249,13 @@ static struct ending ending_of(struct diagnosis_options options)
     if (verdict) {
         return (struct ending){verdict->kind,     verdict->rule,
                                verdict->run.hash, verdict->run.steps,
-                               verdict->run.now,  verdict->run.server,
-                               &verdict->sites};
+                               verdict->run.now,  &verdict->sites};
     }
     const struct failure *failure = outcome->failure;
-    return (struct ending){outcome->kind,
-                           failure ? failure->rule : "",
-                           outcome->hash,
-                           outcome->steps,
-                           outcome->now,
-                           failure ? failure->server : -1,
-                           failure ? &failure->facts->sites : NULL};
+    return (struct ending){
+        outcome->kind, failure ? failure->rule : "",
+        outcome->hash, outcome->steps,
+        outcome->now,  failure ? &failure->facts->sites : NULL};
 }
 
 struct diagnosis diagnosis_of(struct runner_job job,
@@ -284,9 +274,8 @@ struct diagnosis diagnosis_of(struct runner_job job,
         const struct ending ending = ending_of(options);
         diagnose(&diagnosis, job, &ending, options);
     } else {
-        struct second_run second = {
-            .diagnosis = &diagnosis,
-            .inquiry = {.symptom = WRONG_RESULT, .crashed = -1}};
+        struct second_run second = {.diagnosis = &diagnosis,
+                                    .inquiry = {.symptom = WRONG_RESULT}};
         repeat(&second, job);
     }
     if (failure) {

@@ -127,7 +127,6 @@ static void hear_delivered(struct witness *w, struct passage *p,
     p->arrival = to->handlers++ == 0 ? to->arrivals : 0;
     to->input = *p;
     to->input_kind = GOT_CALL;
-    to->input_at = w->now;
 }
 
 /* A handler that nobody awaits shows no reply. */
@@ -160,7 +159,6 @@ static void hear_ended(struct witness *w, const struct passage *p,
     if (from->handlers == 0 && rpc->why != LABRPC_CALLER_GONE) {
         from->input = *p;
         from->input_kind = returned ? GOT_REPLY : GOT_FAILURE;
-        from->input_at = w->now;
     }
     if (answer.readable && p->request.kind == ASKS_VOTE) {
         votes_returned(w, p, answer);

@@ -189,7 +189,6 @@ struct seen {
     int handlers;          /* that are running */
     struct passage input;  /* the last request or reply that reached it */
     enum { GOT_CALL, GOT_REPLY, GOT_FAILURE } input_kind;
-    sim_ns input_at;
 };
 
 /* What is known of an index. */

@@ -155,6 +155,14 @@ size_t fence_usable(const void *content)
     return living_block(content)->size;
 }
 
+size_t fence_block_size(const void *address)
+{
+    const struct heap_block *block = block_at(address);
+    return block && block->state == BLOCK_LIVING && address == content_of(block)
+               ? block->size
+               : 0;
+}
+
 bool fence_explains(const void *address, char *what, size_t bytes)
 {
     const struct heap_block *block = block_at(address);

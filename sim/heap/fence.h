@@ -48,6 +48,9 @@ void *fence_allocate(size_t size);
 void fence_free(void *content);
 size_t fence_usable(const void *content);
 
+/* The size of the living block that begins at this address; 0: none does. */
+size_t fence_block_size(const void *address);
+
 /* Accessing this address was a segmentation fault. If a fence caused it, say
  * so, and note the places. Async-signal-safe. */
 bool fence_explains(const void *address, char *what, size_t bytes);

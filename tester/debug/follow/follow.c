@@ -9,6 +9,7 @@
 #include "tester/debug/follow/layers.h"
 #include "tester/debug/follow/messages.h"
 #include "tester/debug/follow/places.h"
+#include "tester/debug/follow/unset.h"
 #include "tester/debug/variables/leaf_value.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/util/text.h"
@@ -239,4 +240,6 @@ void follow_run(struct followed_run run, const struct inquiry *inquiry,
         follow(&run, &survey, inquiry, &sources, to);
     }
     source_lines_close(&sources);
+
+    explain_unset(to, &run, inquiry);
 }

@@ -2,7 +2,7 @@
  * docs/variables.md.
  * Layer: tester/debug/follow. Not on a fiber, and not thread-safe.
  *
- * The run is repeated in the cage up to four times. Whatever goes wrong with
+ * The run is repeated in the cage several times. Whatever goes wrong with
  * that, the only consequence is that no code is shown. */
 #ifndef TESTER_DEBUG_FOLLOW_FOLLOW_H
 #define TESTER_DEBUG_FOLLOW_FOLLOW_H

@@ -170,6 +170,22 @@ bool lvalue_index(const struct scope *scope, const char **text, int64_t *index)
     return *at == ']';
 }
 
+/* A struct bytes is one leaf, so the layout lacks its members. */
+static bool take_size(struct lvalue *lvalue)
+{
+    static const struct leaf size = {.kind = LEAF_UNSIGNED,
+                                     .offset = offsetof(struct bytes, size),
+                                     .size = sizeof(size_t)};
+    if (!text_begins_with(lvalue->end, ".size")) {
+        return false;
+    }
+
+    lvalue->base = lvalue_address(lvalue);
+    lvalue->leaf = &size;
+    lvalue->end += strlen(".size");
+    return *lvalue->end != '(';
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): likewise */
 bool lvalue_extend(struct lvalue *lvalue, const struct scope *scope)
 {
@@ -178,7 +194,9 @@ bool lvalue_extend(struct lvalue *lvalue, const struct scope *scope)
     bool is_arrow = text_begins_with(next.end, "->"), is_found;
     int64_t index;
 
-    if (is_arrow || *next.end == '.') {
+    if (next.leaf && next.leaf->kind == LEAF_BYTES) {
+        is_found = take_size(&next);
+    } else if (is_arrow || *next.end == '.') {
         const char *name = next.end + (is_arrow ? 2 : 1);
         size_t length = word_length(name);
         next.end = name + length;

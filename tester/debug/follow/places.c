@@ -1,4 +1,4 @@
-/* explain_places.c - quotes the places of a crash, a deadlock or a bad access.
+/* places.c - quotes the places of a crash, a deadlock or a bad access.
  * Layer: tester/debug/follow. See places.h. The place at which the run has
  * ended gets a scene from a repetition, and the others one from the code alone.
  */
@@ -47,6 +47,11 @@ static void watch_end(struct telling *in, const struct followed_run *run,
     if (result != REPEAT_SAME ||
         !scene_read(&in->seen, written, in->sources->code)) {
         in->seen.frame_count = 0;
+    }
+
+    /* Junk and addresses differ between the two builds. */
+    if (fenced->is_erratic) {
+        in->seen.values.count = 0;
     }
 
     bytes_free(&written);
@@ -217,9 +222,9 @@ static bool is_misuse(const struct verdict *verdict, uint32_t number)
 static enum guilt guilt_of_death(const struct verdict *verdict)
 {
     const char *what = verdict->run.what;
-    bool has_noticed = verdict->kind == VERDICT_CRASH &&
-                       (text_begins_with(what, "abort") ||
-                        strcasestr(what, "assertion") != NULL);
+    bool has_noticed =
+        verdict->kind == VERDICT_CRASH &&
+        (has_word(what, "abort") || strcasestr(what, "assertion"));
     return has_noticed ? HAS_NOTICED : HAS_FAULTED;
 }
 

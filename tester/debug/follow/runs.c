@@ -59,6 +59,12 @@ static void advance(struct walk *walk)
         code->rows[first - 1].function != code->rows[last - 1].function) {
         return;
     }
+    /* A block may be empty, so that the next one begins behind its hook. */
+    if (first > 0 && code->rows[first - 1].offset == frame->at &&
+        code->rows[first - 1].ends_block && begins_block) {
+        frame->at = to;
+        return;
+    }
     if (frame->at > 0 && first > 0 && !code->rows[first - 1].inherits) {
         add_run(walk, &code->rows[first - 1]);
     }

@@ -174,12 +174,24 @@ static void quote_frame(struct excerpt *excerpt,
 {
     struct quote *first = &excerpt->at[excerpt->count];
     size_t count = 0;
+    uint32_t top = UINT32_MAX; /* the first line of a loop's current round */
+    bool has_wrapped = false;
 
     for (uint32_t i = 0; i < frame->count; i++) {
         const struct code_row *row = row_of(sources, frame, i);
         struct statement statement = statement_of(sources, row);
         if (i > 0 && statement.kind == STATEMENT_ROUTINE &&
             !text_ends_with(statement.text, ");")) {
+            continue;
+        }
+
+        /* An earlier round would read as a part of the current one. */
+        has_wrapped |= i > 0 && statement.first > first->statement.first;
+        if (!has_wrapped && statement.first < top) {
+            top = statement.first;
+        }
+        if (has_wrapped && statement.first > top &&
+            !supplies(statement.text, first, count)) {
             continue;
         }
 

@@ -194,16 +194,15 @@ static void add_link(const struct valuation *in, const struct lvalue *lvalue)
     }
 }
 
-/* The frame holds the old value of a local that is about to be assigned, and
- * the new value of one that is counted up. */
+/* A variable that is assigned is not read, and one that is counted up or down
+ * has two values. */
 static void add_lvalue(const struct valuation *in, const struct lvalue *lvalue)
 {
     const struct leaf *leaf = lvalue->leaf;
     unsigned use =
         use_at(in->execution->statement.text, lvalue->begin, lvalue->end);
     uint64_t bytes;
-    if (!leaf || leaf->bits > 0 || (use & USE_ASSIGNS) ||
-        (lvalue->part && (use & USE_COUNTS))) {
+    if (!leaf || leaf->bits > 0 || (use & (USE_ASSIGNS | USE_COUNTS))) {
         return;
     }
 

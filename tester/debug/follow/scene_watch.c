@@ -26,7 +26,7 @@ struct watched_thread {
 struct watched_call {
     uint64_t number;
     int from, to;
-    bool has_returned;
+    bool has_returned, has_failed;
     char method[CRASH_NAME_BYTES];
     char request[CRASH_TEXT_BYTES], reply[CRASH_TEXT_BYTES];
 };
@@ -155,6 +155,8 @@ static void hear_rpc(const struct labrpc_event *rpc)
     } else if (is_known && rpc->what == LABRPC_RETURNED) {
         call->has_returned = true;
         message_put(&TEXT_IN(call->reply), rpc);
+    } else if (is_known && rpc->what == LABRPC_FAILED) {
+        call->has_failed |= rpc->awaited;
     }
 
     if (rpc->what == LABRPC_SENT && rpc->awaited) {
@@ -179,6 +181,8 @@ static struct in_hand in_hand_of(const struct watched_thread *thread)
 {
     const struct lab *lab = lab_running();
     const struct watched_call *own = call_numbered(thread->awaited);
+    own = own && (own->has_returned || own->has_failed) ? own : NULL;
+
     const struct watched_call *call =
         own ? own : call_numbered(labrpc_any_served_here(lab->net));
     struct in_hand hand = {.host = sim_server()};

@@ -255,7 +255,10 @@ static int read_function(Dwarf_Die *function, void *context)
         }
     }
     add_row(map,
-            (struct code_row){.offset = (uint32_t)high, .ends_block = true});
+            (struct code_row){.offset = (uint32_t)high,
+                              .function = CODE_FUNCTIONS -
+                                          1, /* what follows is of no other */
+                              .ends_block = true});
     int length;
     name = cxx_name(function, &length);
     snprintf(map->functions[map->function_count++], sizeof(map->functions[0]),

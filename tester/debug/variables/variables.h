@@ -52,6 +52,10 @@ void variables_take(struct variables *variables, struct recordable *solution,
                     struct runner_job job, uint64_t hash, uint64_t steps,
                     enum want want);
 
+/* Add only the code map and the sources, given an unrepeated_block. */
+void variables_take_sources(struct variables *variables,
+                            const struct recordable *solution, uint32_t block);
+
 void variables_free(struct variables *variables);
 
 /* ---- For explanations, once variables_take() has found the lines ---------*/

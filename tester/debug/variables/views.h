@@ -18,6 +18,9 @@ struct variables {
     bool is_cut;                   /* the run began long before the journal */
     struct code_map *code;         /* NULL: lines are not known */
     char *sources[CODE_FILES];     /* the texts of its files; NULL: not known */
+    /* Not 0: the instrumented build has run differently, and one of its basic
+     * blocks begins here. */
+    uint32_t unrepeated_block;
 };
 
 static inline bool variables_exist(const struct variables *variables)

@@ -23,8 +23,7 @@ plant_in_design() { plant_patch "why/$1-$2" "$root/tests/designs/$1"/*.c "${@:3}
 # Prints the file, the line and the first row of each statement on the screen, without
 # the values that follow it.
 quoted_rows() {
-    awk '/^      in .*\(\), [a-z0-9_.]+:$/ { file = substr($NF, 1, length($NF) - 1) }
-        /^  in .*\(\), [a-z0-9_.]+: [0-9]/ { file = $0; sub(/^.*\(\), /, "", file); sub(/:.*/, "", file) }
+    awk '/^ +in .*\(\), [a-z0-9_.]+:/ { file = $0; sub(/^.*\(\), /, "", file); sub(/:.*/, "", file) }
         /^[> ] +(\.\.)?[0-9]+ \| / {
             text = $0
             sub(/^[^|]*\| +/, "", text)

@@ -43,6 +43,7 @@ class Explained(NamedTuple):
     screen: str = ""
     cpu_s: float = 0
     branches: str = ""  # the output of why --branches
+    run: tuple[str, ...] = ()  # the arguments that choose the run
 
 
 class Function(NamedTuple):
@@ -102,7 +103,7 @@ def faulty_functions(patch: Patch, sources: Path) -> list[Function]:
 def quotes_of(screen: str) -> list[Quote]:
     quotes, function, file, counts = [], "", "", ""
     for row in screen.splitlines()[:ROWS]:
-        if heading := re.fullmatch(r" +in (.*)\(\), (\S+):( \d.*|)", row):
+        if heading := re.fullmatch(r" +in (.*)\(\), (\S+):(?:  // .*|( \d.*))?", row):
             function, file, counts = heading.groups()
         elif quote := re.fullmatch(r"([> ]) *(?:\.\.)?(\d+) \| +(.*)", row):
             quotes.append(Quote(file, function, int(quote[2]), quote[3], quote[1] == ">", bool(counts)))
@@ -133,13 +134,13 @@ def explain(patch: Patch, folder: Path) -> Explained:
         return Explained()
 
     kept = [word for pair in zip(arguments, arguments[1:]) if pair[0] in ("--policy", "--time-limit") for word in pair]
-    command = ["why", failures[0]["test"], "--seed", str(failures[0]["seed"]), *kept, *solution,
-               "--lines-impl", str(lined), "--seconds", "3600", "-j1", "-o", str(folder / "why.html")]
+    run = (failures[0]["test"], "--seed", str(failures[0]["seed"]), *kept, *solution)
+    command = ["why", *run, "--lines-impl", str(lined), "--seconds", "3600", "-j1", "-o", str(folder / "why.html")]
     branches = subprocess.run([LAB, *command, "--branches"], capture_output=True, text=True)
 
     began = cpu_s()
     done = subprocess.run([PROGRAM, *command], capture_output=True, text=True, env={**os.environ, "COLUMNS": str(COLUMNS)})
-    return Explained(done.stdout if done.returncode == 1 else "", cpu_s() - began, branches.stdout)
+    return Explained(done.stdout if done.returncode == 1 else "", cpu_s() - began, branches.stdout, run)
 
 
 def main(arguments: list[str]) -> int:
@@ -151,7 +152,7 @@ def main(arguments: list[str]) -> int:
     for number, patch in enumerate(draw(int(arguments[0]), "".join(arguments[1:]) or "1")):
         folder = Path("build/marks", str(number))
         folder.mkdir(parents=True, exist_ok=True)
-        screen, seconds, branches = explain(patch, folder)
+        screen, seconds, branches, _ = explain(patch, folder)
         (folder / "screen.txt").write_text(screen)
 
         faulty, quotes = faulty_functions(patch, folder / "lined"), quotes_of(screen)

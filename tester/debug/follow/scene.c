@@ -135,7 +135,9 @@ static void recall_all(struct open_call *calls, size_t count,
     end_path(path, calls[0].frame.offset);
     struct runs runs = runs_of_moves(sources->code, path->moves, path->count);
 
-    if (runs_agree(&runs, calls, count)) {
+    /* A path may have more lines than runs_of_moves() keeps. */
+    if (runs_agree(&runs, calls, count) &&
+        runs.at[runs.count - 1].until == path->count - 1) {
         uint32_t at = runs.count;
         for (size_t i = 0; i < count; i++, at = runs.at[at - 1].caller) {
             recall(&calls[i], sources, path, &runs, at - 1);

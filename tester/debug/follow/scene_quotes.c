@@ -26,38 +26,36 @@ static struct statement statement_of(const struct source_lines *sources,
 
 /* ---- Without a run -------------------------------------------------------*/
 
-/* Is the row's block the body of the condition whose code precedes it? */
-static bool begins_body(const struct source_lines *sources,
-                        const struct code_row *row)
+/* Given that a statement has run in the block that this row begins, has the
+ * statement before that block run too? It has if it is the same, or if it is
+ * the condition that guards the block. */
+static bool follows_from(const struct source_lines *sources,
+                         const struct code_row *row,
+                         const struct statement *own)
 {
     struct statement head = statement_of(sources, row - 1);
-    struct statement own = statement_of(sources, row);
-    return row->follows_test && head.kind >= STATEMENT_DISPATCH &&
-           text_ends_with(head.text, ")") && head.last < own.first &&
-           head.indent < own.indent;
+    return head.first == own->first ||
+           (row->follows_test && head.kind >= STATEMENT_DISPATCH &&
+            text_ends_with(head.text, ")") && head.last < own->first &&
+            head.indent < own->indent);
 }
 
-/* What precedes a statement in its basic block has run, and so has the
- * condition that guards that block. */
+/* What precedes a statement in its basic block has run. */
 static void recall_block(struct scene_frame *frame,
                          const struct source_lines *sources,
                          const struct code_row *row)
 {
     const struct code_row *rows = sources->code->rows;
-    uint32_t line = UINT32_MAX;
+    struct statement own = statement_of(sources, row);
+    frame->rows[frame->count++] = (uint32_t)(row - rows);
 
-    for (; frame->count < SCENE_LINES; row--) {
-        struct statement statement = statement_of(sources, row);
-        if (row->line > 0 && statement.last < line) {
+    while (frame->count < SCENE_LINES && row > rows && row[-1].line > 0 &&
+           row[-1].function == row->function &&
+           (!row->ends_block || follows_from(sources, row, &own))) {
+        struct statement statement = statement_of(sources, --row);
+        if (!row->inherits && statement.last < own.first) {
             frame->rows[frame->count++] = (uint32_t)(row - rows);
-            line = statement.first;
-        }
-
-        if (row == rows || row[-1].function != row->function ||
-            row[-1].line == 0 ||
-            (row->ends_block && !begins_body(sources, row) &&
-             statement_of(sources, row - 1).first != statement.first)) {
-            return;
+            own = statement;
         }
     }
 }

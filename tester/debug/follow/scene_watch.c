@@ -176,23 +176,21 @@ static void hear(void *context, const struct event *event)
     }
 }
 
-/* A handler that has got a reply itself is more concerned with that. */
+/* A call between the test and a server names neither of them as its target. */
 static struct in_hand in_hand_of(const struct watched_thread *thread)
 {
-    const struct lab *lab = lab_running();
-    const struct watched_call *own = call_numbered(thread->awaited);
-    own = own && (own->has_returned || own->has_failed) ? own : NULL;
-
+    const struct watched_call *served =
+        call_numbered(labrpc_any_served_here(lab_running()->net));
     const struct watched_call *call =
-        own ? own : call_numbered(labrpc_any_served_here(lab->net));
+        served ? served : call_numbered(thread->awaited);
     struct in_hand hand = {.host = sim_server()};
 
-    if (call) {
-        hand.kind = !own                 ? HAS_REQUEST
+    if (served || (call && (call->has_returned || call->has_failed))) {
+        hand.kind = served               ? HAS_REQUEST
                     : call->has_returned ? HAS_REPLY
                                          : HAS_NO_REPLY;
-        hand.host = own ? call->from : call->to;
-        hand.peer = own ? call->to : call->from;
+        hand.host = served ? hand.host : call->from;
+        hand.peer = served ? call->from : call->to;
         memcpy(hand.method, call->method, sizeof(hand.method));
         memcpy(hand.request, call->request, sizeof(hand.request));
         memcpy(hand.reply, call->reply, sizeof(hand.reply));

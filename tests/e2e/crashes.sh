@@ -29,7 +29,7 @@ plant() {
     mapfile -t sources < <(cd "$draft" && find . -name '*.c' -printf '%P\n' -o -name '*.cpp' -printf '%P\n')
     for kind in lab: lines:--lines; do
         read -ra flags < <(CC=$compiler CXX=$compiler "$lab" flags $language ${kind#*:})
-        holds "${kind%:*}.so compiles" env -C "$draft" "$compiler" "${flags[@]}" -O0 -w "${sources[@]}" -o "../${kind%:*}.so"
+        holds "${kind%:*}.so compiles" env -C "$draft" "$compiler" "${flags[@]}" -isystem "$root/course" -O0 -w "${sources[@]}" -o "../${kind%:*}.so"
     done
 }
 
@@ -155,6 +155,15 @@ a_service_shows_its_entry_request_or_reply() {
         has "${row#*:}"
         gdb_confirms
     done
+}
+
+a_call_from_the_test_names_its_server() {
+    thorough || return
+    plant paxos-divides-by-instance "$root"/course/labs/paxos/solution/*.[ch]
+    crashes TestPaxosSingle --seed 1 --lab paxos
+    has 'while server [0-9] handled Start \{seq:0.* from the test'
+    has 'slot->seq is 0'
+    gdb_confirms
 }
 
 several_files_and_other_names_make_no_difference() {

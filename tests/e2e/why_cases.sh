@@ -20,8 +20,9 @@ picture_opens_at() { holds "its picture opens at '$1'" grep -qE "\"mark\":\"$1" 
 plant_patch why/crash-in-helper $compact
 sed -i '1s/.*/#define __FILE__ "raft.c" \/*/' "$draft/raft.c"
 explain TestBasicAgree2B --seed 1
-marks 'LAB_ASSERT(index > rf->saved.base_index);'
-marks_only 1
+quotes 'LAB_ASSERT(index > rf->saved.base_index);'
+has 'in entry_at\(\), raft.c: // index is 0'
+marks_only 0
 has 'in entries_from\(\).*entry_at\(rf, next - 1\)->term'
 screen_is why/raft-crash-in-helper
 
@@ -96,8 +97,8 @@ screen_is why/shardkv-new-number-after-refusal
 plant_patch verdicts/crash-after-delay $compact
 sed -i '1s/.*/#define __FILE__ "raft.c" \/*/' "$draft/raft.c"
 explain TestStrictGapsInAcknowledgements --seed 1
-marks 'LAB_ASSERT(index <= last_index(rf));'
-marks_only 1
+quotes 'LAB_ASSERT(index <= last_index(rf));'
+marks_only 0
 quotes 'pthread_mutex_unlock(&rf->mu);'
 screen_is why/raft-crash-after-delay
 

@@ -221,25 +221,49 @@ static void follow(const struct followed_run *run, const struct survey *survey,
     free(layout);
 }
 
-void follow_run(struct followed_run run, const struct inquiry *inquiry,
-                struct explanation *to)
+static void explain_with_sources(struct followed_run *run,
+                                 const struct inquiry *inquiry,
+                                 const struct source_lines *sources,
+                                 struct explanation *to)
 {
     static struct survey survey;
-    struct source_lines sources;
-    source_lines_open(&sources, run.variables);
-    layers_find(&sources, run.job.test);
+    const struct bad_memory *fenced = inquiry->fenced;
+    struct locals *locals = variables_locals(
+        run->solution,
+        fenced->has_access ? &fenced->site : &inquiry->verdict->sites.end);
 
-    if (sources.code && inquiry->kind == INTO_CRASH) {
-        explain_places(to, &run, inquiry, &sources);
-    } else if (sources.code && take_survey(&survey, &run)) {
+    /* A trace is of use only if the instrumented build repeats the run. */
+    if (inquiry->kind == INTO_CRASH) {
+        explain_places(to, run, inquiry, sources, locals);
+    } else if (run->variables->code && take_survey(&survey, run)) {
         to->faults = survey.faults;
         to->has_faults = true;
         to->is_of_cost = survey.subject.role == SUBJECT_COST;
         survey.question =
             inquiry->kind == INTO_SERVICE ? survey.question : ASKS_NOTHING;
-        follow(&run, &survey, inquiry, &sources, to);
+        follow(run, &survey, inquiry, sources, to);
     }
-    source_lines_close(&sources);
 
-    explain_unset(to, &run, inquiry);
+    explain_unset(to, run, inquiry, sources, locals);
+    free(locals);
+}
+
+void follow_run(struct followed_run run, const struct inquiry *inquiry,
+                struct explanation *to)
+{
+    struct variables own = {.note = NULL};
+    uint32_t block = run.variables->unrepeated_block;
+    if (!run.variables->code && block > 0) {
+        variables_take_sources(&own, run.solution, block);
+    }
+
+    struct source_lines sources;
+    source_lines_open(&sources, own.code ? &own : run.variables);
+    layers_find(&sources, run.job.test);
+    if (sources.code) {
+        explain_with_sources(&run, inquiry, &sources, to);
+    }
+
+    source_lines_close(&sources);
+    variables_free(&own);
 }

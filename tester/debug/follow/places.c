@@ -3,7 +3,6 @@
  * ended gets a scene from a repetition, and the others one from the code alone.
  */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "base/assert.h"
 #include "tester/debug/follow/places.h"
@@ -14,6 +13,7 @@ enum { WATCHED_STEPS = 20000 }; /* of the scheduler, before the end */
 struct telling {
     struct explanation *to;
     const struct source_lines *sources;
+    const struct locals *locals;
     int servers;
     struct scene seen; /* without frames: the repetition has shown nothing */
 };
@@ -27,12 +27,9 @@ static void watch_end(struct telling *in, const struct followed_run *run,
     const struct bad_memory *fenced = inquiry->fenced;
     bool is_fenced = fenced->has_access;
     uint64_t steps = is_fenced ? fenced->steps : inquiry->verdict->run.steps;
-    struct locals *locals = variables_locals(
-        run->solution,
-        is_fenced ? &fenced->site : &inquiry->verdict->sites.end);
     struct scene_plan plan = {
         .sources = in->sources,
-        .locals = locals,
+        .locals = in->locals,
         .first_step = steps > WATCHED_STEPS ? steps - WATCHED_STEPS : 0,
         .is_fenced = is_fenced,
         .side = fenced->side,
@@ -55,7 +52,6 @@ static void watch_end(struct telling *in, const struct followed_run *run,
     }
 
     bytes_free(&written);
-    free(locals);
 }
 
 static const struct code_row *row_of(const struct telling *in,
@@ -136,7 +132,7 @@ enum guilt {
     ONLY_WAS_THERE,
     HAS_MISUSED,
     HAS_FAULTED, /* but in an accessor, that may be the fault of a caller */
-    HAS_NOTICED, /* an assertion, or a call of abort() */
+    HAS_NOTICED, /* an assertion, abort(), or the end of the stack */
 };
 
 static bool is_told(const struct explanation *to, const struct code_row *row)
@@ -224,18 +220,22 @@ static enum guilt guilt_of_death(const struct verdict *verdict)
     const char *what = verdict->run.what;
     bool has_noticed =
         verdict->kind == VERDICT_CRASH &&
-        (has_word(what, "abort") || strcasestr(what, "assertion"));
+        (has_word(what, "abort") || text_begins_with(what, "stack overflow") ||
+         strcasestr(what, "assertion"));
     return has_noticed ? HAS_NOTICED : HAS_FAULTED;
 }
 
 void explain_places(struct explanation *to, const struct followed_run *run,
                     const struct inquiry *inquiry,
-                    const struct source_lines *sources)
+                    const struct source_lines *sources,
+                    const struct locals *locals)
 {
     const struct verdict *verdict = inquiry->verdict;
     const struct code_sites *sites = &verdict->sites;
-    struct telling in = {
-        .to = to, .sources = sources, .servers = run->job.test->servers};
+    struct telling in = {.to = to,
+                         .sources = sources,
+                         .locals = locals,
+                         .servers = run->job.test->servers};
     bool has_died = verdict->kind == VERDICT_CRASH ||
                     verdict->kind == VERDICT_EXIT ||
                     (verdict->kind == VERDICT_MISUSE && sites->count == 0);

@@ -11,7 +11,8 @@
  */
 void explain_places(struct explanation *to, const struct followed_run *run,
                     const struct inquiry *inquiry,
-                    const struct source_lines *sources);
+                    const struct source_lines *sources,
+                    const struct locals *locals);
 
 /* ---- scene_quotes.c ------------------------------------------------------*/
 

@@ -2,8 +2,6 @@
  * Layer: tester/debug/follow. See unset.h. */
 #include "tester/debug/follow/unset.h"
 
-#include <stdlib.h>
-
 #include "base/assert.h"
 #include "tester/debug/follow/excerpt.h"
 #include "tester/debug/follow/uses.h"
@@ -185,17 +183,15 @@ static void tell_block(struct explanation *to,
     }
 }
 
-static void search(struct explanation *to, const struct followed_run *run,
+void explain_unset(struct explanation *to, const struct followed_run *run,
                    const struct inquiry *inquiry,
-                   const struct source_lines *sources)
+                   const struct source_lines *sources, struct locals *locals)
 {
     bool is_erratic = inquiry->fenced->is_erratic;
     bool has_signs = is_erratic || run->variables->unrepeated_block > 0;
     uint64_t steps = inquiry->verdict->run.steps;
     bool is_whole =
         has_signs || inquiry->kind == INTO_CRASH || steps < GLANCE_STEPS;
-    struct locals *locals =
-        variables_locals(run->solution, &(struct code_site){.line = 0});
     keep_suspects(locals, sources, has_signs);
 
     struct suspect culprit;
@@ -206,32 +202,11 @@ static void search(struct explanation *to, const struct followed_run *run,
         .last_step = is_whole ? steps : GLANCE_STEPS,
     };
     if ((locals->count > 0 || plan.with_blocks) &&
-        find_culprit(&culprit, run, plan)) {
+        !run->job.run.settings.race && find_culprit(&culprit, run, plan)) {
         if (culprit.local - 1 < locals->count) {
             tell_local(to, sources, &locals->at[culprit.local - 1]);
         } else {
             tell_block(to, sources, culprit);
         }
     }
-    free(locals);
-}
-
-void explain_unset(struct explanation *to, const struct followed_run *run,
-                   const struct inquiry *inquiry)
-{
-    struct variables own = {.note = NULL};
-    const struct variables *variables = run->variables;
-    if (!variables->code && variables->unrepeated_block > 0) {
-        variables_take_sources(&own, run->solution,
-                               variables->unrepeated_block);
-        variables = &own;
-    }
-
-    struct source_lines sources;
-    source_lines_open(&sources, variables);
-    if (sources.code && !run->job.run.settings.race && !*interrupt_watch()) {
-        search(to, run, inquiry, &sources);
-    }
-    source_lines_close(&sources);
-    variables_free(&own);
 }

@@ -12,10 +12,11 @@
 #include "tester/debug/follow/follow.h"
 
 /* If there is such memory, put an item about it before all others. This waits
- * for two trials if there are suspects, and for a few more if those differ. Not
- * on a fiber, and not thread-safe. */
+ * for two trials if there are suspects, and for a few more if those differ. It
+ * reduces the locals to the suspects. Not on a fiber, and not thread-safe. */
 void explain_unset(struct explanation *to, const struct followed_run *run,
-                   const struct inquiry *inquiry);
+                   const struct inquiry *inquiry,
+                   const struct source_lines *sources, struct locals *locals);
 
 /* ---- unset_trial.c, in the process of the run ----------------------------*/
 

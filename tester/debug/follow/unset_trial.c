@@ -70,12 +70,13 @@ static bool allocates(const struct code_row *row)
     return strstr(statement.text, "alloc") || has_word(statement.text, "new");
 }
 
-/* The caller counts too, since a solution may wrap malloc(). */
-static void on_fresh(void *address, size_t size)
+/* The solution's two innermost lines among so many frames. The caller counts
+ * too, since a solution may wrap malloc(). */
+static struct suspect block_here(size_t most)
 {
     const struct code_map *code = run.plan.sources->code;
     struct sim_frame frames[UNWOUND_MAX];
-    size_t count = sim_probe_frames(frames, UNWOUND_MAX);
+    size_t count = sim_probe_frames(frames, most);
     struct suspect suspect = {.local = 0};
 
     for (size_t i = 0; i < count && suspect.caller == 0; i++) {
@@ -84,7 +85,20 @@ static void on_fresh(void *address, size_t size)
             *(suspect.row == 0 ? &suspect.row : &suspect.caller) = rows;
         }
     }
-    if (suspect.row > 0 && allocates(&code->rows[suspect.row - 1])) {
+    return suspect;
+}
+
+/* Unwinding is slow, and one frame rules out most blocks. */
+static void on_fresh(void *address, size_t size)
+{
+    const struct code_row *rows = run.plan.sources->code->rows;
+    struct suspect suspect = block_here(1);
+    if (suspect.row > 0 && !allocates(&rows[suspect.row - 1])) {
+        return;
+    }
+
+    suspect = block_here(UNWOUND_MAX);
+    if (suspect.row > 0 && allocates(&rows[suspect.row - 1])) {
         fill(suspect, address, size);
     }
 }

@@ -227,10 +227,10 @@ static void explain_with_sources(struct followed_run *run,
                                  struct explanation *to)
 {
     static struct survey survey;
-    const struct bad_memory *fenced = inquiry->fenced;
-    struct locals *locals = variables_locals(
-        run->solution,
-        fenced->has_access ? &fenced->site : &inquiry->verdict->sites.end);
+    struct locals *locals =
+        variables_locals(run->solution, inquiry->fenced.has_access
+                                            ? inquiry->place
+                                            : &inquiry->verdict->sites.end);
 
     /* A trace is of use only if the instrumented build repeats the run. */
     if (inquiry->kind == INTO_CRASH) {

@@ -3,8 +3,8 @@
 #ifndef TESTER_DEBUG_FOLLOW_INQUIRY_H
 #define TESTER_DEBUG_FOLLOW_INQUIRY_H
 
+#include "sim/heap/fence.h"
 #include "tester/cluster/harness/verdict.h"
-#include "tester/debug/diagnose/bad_memory.h"
 
 enum inquiry_kind {
     INTO_SERVICE,  /* the failure of a service or of a course's protocol */
@@ -17,6 +17,14 @@ enum inquiry_kind {
     INTO_SERVER,   /* what a server did last */
 };
 
+/* What the runs with guard pages have found, as in diagnose/bad_memory.h. */
+struct fenced_finding {
+    bool has_access, is_erratic;
+    enum sim_fence side;
+    uint8_t fill;
+    uint64_t hash, steps;
+};
+
 /* Its pointers are borrowed. */
 struct inquiry {
     enum inquiry_kind kind;
@@ -25,9 +33,9 @@ struct inquiry {
     bool is_refusing; /* that server keeps refusing a Raft's requests */
     bool is_of_size;  /* a service has saved too much */
     struct moment moment;
-    sim_ns stuck_since;              /* 0: the run is not known to be stuck */
-    const struct code_site *place;   /* of the mistake or of the bad access */
-    const struct bad_memory *fenced; /* what the guard pages have found */
+    sim_ns stuck_since;            /* 0: the run is not known to be stuck */
+    const struct code_site *place; /* of the mistake or of the bad access */
+    struct fenced_finding fenced;
     bool is_assumed; /* the mistake rests on guessed names, so it is no proof */
 };
 

@@ -24,7 +24,7 @@ struct telling {
 static void watch_end(struct telling *in, const struct followed_run *run,
                       const struct inquiry *inquiry)
 {
-    const struct bad_memory *fenced = inquiry->fenced;
+    const struct fenced_finding *fenced = &inquiry->fenced;
     bool is_fenced = fenced->has_access;
     uint64_t steps = is_fenced ? fenced->steps : inquiry->verdict->run.steps;
     struct scene_plan plan = {
@@ -246,7 +246,7 @@ void explain_places(struct explanation *to, const struct followed_run *run,
                             sites->at[0].role == SIM_ACTS;
     if (!run->job.run.settings.race &&
         (is_intact ? has_died || has_misused_heap
-                   : inquiry->fenced->has_access)) {
+                   : inquiry->fenced.has_access)) {
         watch_end(&in, run, inquiry);
     }
 

@@ -187,7 +187,7 @@ void explain_unset(struct explanation *to, const struct followed_run *run,
                    const struct inquiry *inquiry,
                    const struct source_lines *sources, struct locals *locals)
 {
-    bool is_erratic = inquiry->fenced->is_erratic;
+    bool is_erratic = inquiry->fenced.is_erratic;
     bool has_signs = is_erratic || run->variables->unrepeated_block > 0;
     uint64_t steps = inquiry->verdict->run.steps;
     bool is_whole =

@@ -10,7 +10,7 @@
 #ifndef TESTER_DEBUG_VARIABLES_VARIABLES_H
 #define TESTER_DEBUG_VARIABLES_VARIABLES_H
 
-#include "tester/debug/variables/layout.h"
+#include "tester/debug/variables/locals.h"
 #include "tester/debug/variables/views.h"
 #include "tester/run/process/repeat.h"
 #include "tester/run/process/runner.h"
@@ -52,6 +52,10 @@ void variables_take(struct variables *variables, struct recordable *solution,
                     struct runner_job job, uint64_t hash, uint64_t steps,
                     enum want want);
 
+/* Add only the code map and the sources, given an unrepeated_block. */
+void variables_take_sources(struct variables *variables,
+                            const struct recordable *solution, uint32_t block);
+
 void variables_free(struct variables *variables);
 
 /* ---- For explanations, once variables_take() has found the lines ---------*/
@@ -60,6 +64,11 @@ void variables_free(struct variables *variables);
  * it has none. That of a service leaves out its Raft. */
 struct layout *variables_layout(const struct recordable *solution,
                                 const struct lab_test *test, bool of_service);
+
+/* The local variables of the instrumented build, for the caller to free. Those
+ * of the site's functions have their types. */
+struct locals *variables_locals(const struct recordable *solution,
+                                const struct code_site *scene);
 
 struct repetition {
     /* Runs in the cage before the test, and may write to this descriptor. */

@@ -21,6 +21,11 @@ void print_failure(const struct look *look, const struct options *options,
                    const struct lab_test *test, const struct outcome *outcome,
                    enum detail detail, bool heading);
 
+/* Does a warning add anything to the failure's text and its findings, which may
+ * be NULL? */
+bool is_also_found(const struct note *note, const char *what,
+                   const struct findings *findings);
+
 /* Print advice (verdict.h): what breaks no rule but is hardly intended. */
 void print_advice(const char *text);
 

@@ -1,6 +1,7 @@
 /* members.c - calls the optional functions of raftapi/members.h.
  * Layer: tester/cluster/harness. See members.h. */
 #include "tester/cluster/harness/members.h"
+#include "tester/cluster/harness/subject.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -139,6 +140,7 @@ bool cluster_read(struct cluster *c, int server)
     excused |=
         lab->uses_leases && leases_in_doubt(&lab->lease_clocks, lab->count);
     if (args.event.index < least && !excused) {
+        subject_is_stale_read(server, began);
         cluster_fail(c, "no stale read",
                      "raft_read on server %d returned index %" PRIu64
                      ", but index %" PRIu64

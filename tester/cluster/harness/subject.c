@@ -45,6 +45,17 @@ void subject_is_call(int server, uint64_t called)
     lab_running()->verdict->blamed = server + 1;
 }
 
+void subject_is_stale_read(int server, uint64_t called)
+{
+    subject = (struct subject){
+        .role = SUBJECT_STALE_READ, .server = server, .called = called};
+}
+
+void subject_is_early_commit(struct early_commit commit)
+{
+    subject = (struct subject){.role = SUBJECT_EARLY_COMMIT, .commit = commit};
+}
+
 void subject_is_old_shard(int shard, int server, uint64_t since)
 {
     test_about_number("shard", shard);

@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "tester/cluster/harness/verdict.h"
+
 enum { SUBJECT_BYTES = 64 };
 
 struct subject {
@@ -22,11 +24,14 @@ struct subject {
         SUBJECT_WRONG_UPDATE,    /* an amount is empty */
         SUBJECT_COST, /* a late call, or with server -1 the traffic; no number
                        */
-        SUBJECT_OLD_SHARD, /* a built-in test has found it undeleted */
+        SUBJECT_OLD_SHARD,    /* a built-in test has found it undeleted */
+        SUBJECT_STALE_READ,   /* a call of raft_read(); no number */
+        SUBJECT_EARLY_COMMIT, /* see `commit` */
     } role;
     int64_t rival;   /* the operation that contradicts it, or itself */
     int server;      /* at which an update or a call has failed the run */
     uint64_t called; /* when the test made it, in ns; 0: not known */
+    struct early_commit commit;
 };
 
 /* Say that the number of the subject is that of an operation. */
@@ -34,6 +39,8 @@ void subject_is_operation(enum subject_role role, int64_t rival);
 
 void subject_is_update(int server, uint64_t called, bool is_lacked);
 void subject_is_call(int server, uint64_t called);
+void subject_is_stale_read(int server, uint64_t called);
+void subject_is_early_commit(struct early_commit commit);
 
 /* The subject is a shard that this server, or with -1 some server, should have
  * deleted. The test has waited for that since a time in ns; 0: not known. */

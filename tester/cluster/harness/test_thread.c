@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/assert.h"
 #include "base/random.h"
@@ -28,11 +29,27 @@ struct cluster *cluster_at(struct cluster *c, const char *file, int line)
 
 /* ---- Verdicts -----------------------------------------------------------*/
 
+/* The server is taken from the format, so that no check can forget to list it.
+ * Returns -1 if the sentence begins otherwise. */
+static int server_in(const char *format, va_list arguments)
+{
+    static const char opening[] = "server %d";
+    return strncmp(format, opening, strlen(opening)) == 0
+               ? va_arg(arguments, int)
+               : -1;
+}
+
 void cluster_fail(struct cluster *c, const char *rule, const char *format, ...)
 {
     char sentence[512];
     FORMAT_INTO(sentence, format);
     stalled_body_excuse(c, rule, sentence);
+
+    va_list arguments;
+    va_start(arguments, format);
+    c->lab->verdict->named = server_in(format, arguments) + 1;
+    va_end(arguments);
+
     if (c->file) {
         cluster_at(c, c->file, c->line); /* not the step of another thread */
     }

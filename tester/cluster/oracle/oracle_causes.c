@@ -65,6 +65,7 @@ struct causes {
     bool warned;          /* of a late save */
     struct clock *clocks; /* by host */
     size_t hosts;
+    struct oracle_minority minority;
     int count;
     struct server_causes servers[];
 };
@@ -342,6 +343,9 @@ void causes_check_commit(struct oracle *oracle, int server, uint64_t index,
                  oracle->first + __builtin_ctz(found.hasty),
                  submission->number);
     }
+
+    oracle->causes->minority = (struct oracle_minority){
+        server, index, witnesses(oracle, server, submission->since, false)};
     oracle_complain(
         oracle, "no commit without a majority",
         "server %d applied c%u at index %" PRIu64
@@ -351,6 +355,13 @@ void causes_check_commit(struct oracle *oracle, int server, uint64_t index,
         oracle_quorum_text(oracle, index).text,
         oracle_name(oracle, oracle->applied[index].command.value).origin,
         hasty);
+    oracle->causes->minority.index = 0;
+}
+
+struct oracle_minority oracle_minority(const struct oracle *oracle)
+{
+    return oracle && oracle->causes ? oracle->causes->minority
+                                    : (struct oracle_minority){.index = 0};
 }
 
 /* ---- Leaders -------------------------------------------------------------*/

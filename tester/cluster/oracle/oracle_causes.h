@@ -44,6 +44,15 @@ void oracle_saves(struct oracle *oracle, int server);
  * The terms of its later lives then tell nothing of when those were cast. */
 void oracle_may_forget_terms(struct oracle *oracle, int server);
 
+/* The commit without a majority that the oracle is complaining of. */
+struct oracle_minority {
+    int server;
+    uint64_t index; /* 0: the complaint is about something else */
+    unsigned
+        informed; /* the members that it has heard of since the submission */
+};
+struct oracle_minority oracle_minority(const struct oracle *oracle);
+
 /* ---- For the oracle ------------------------------------------------------*/
 
 struct submission;

@@ -75,6 +75,7 @@ static void take_blame(struct diagnosed *found, struct blame blame)
     found->findings.at = step->at;
     found->findings.kind = step->kind;
     found->findings.indexes = step->indexes;
+    found->findings.holders = step->holders;
     found->moment = step->moment;
     snprintf(found->handler, sizeof(found->handler), "%s",
              strncmp(step->handler, "raft_", 5) == 0 ? "" : step->handler);

@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "base/assert.h"
+
 enum { REFUSALS_LEAST = 3 };
 
 static struct {
@@ -99,4 +101,17 @@ struct parties parties_found(void)
         found.refusal = parties.refusal;
     }
     return found;
+}
+
+void parties_note_aside(const struct text *seen)
+{
+    struct diagnosed *found = &parties.w->lab->verdict->diagnosed;
+    const char *begin = found->findings.seen;
+    uint32_t line = 1;
+    LAB_ASSERT(seen->end == begin + sizeof(found->findings.seen));
+
+    for (const char *at = begin; at < seen->at; at++) {
+        line <<= *at == '\n';
+    }
+    found->parties.asides |= line;
 }

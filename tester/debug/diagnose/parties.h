@@ -14,4 +14,8 @@ void parties_follow(const struct witness *w);
 /* At the end of the run. */
 struct parties parties_found(void);
 
+/* After that: `why` can do without the observation that is now being written.
+ */
+void parties_note_aside(const struct text *seen);
+
 #endif

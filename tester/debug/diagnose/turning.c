@@ -2,6 +2,7 @@
  * Layer: tester/debug/diagnose. See witness.h. */
 #include <string.h>
 
+#include "tester/debug/diagnose/parties.h"
 #include "tester/debug/diagnose/witness.h"
 
 enum { METHODS_MAX = 4, REQUESTS_KEPT = 256, REFUSALS_LEAST = 3 };
@@ -127,6 +128,8 @@ struct moment put_first_refusal(struct text *text)
     if (!best) {
         return (struct moment){.at = 0};
     }
+
+    parties_note_aside(text); /* `why` tells this exchange with its code */
     text_put(
         text,
         "at %.3f s %s, and gave the same kind of answer to the next %" PRIu64

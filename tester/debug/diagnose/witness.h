@@ -29,6 +29,7 @@ struct claim {
     const char *check;      /* its format, which identifies the check */
     enum mistake kind;      /* NO_MISTAKE: a correct server may do this, too */
     struct named_indexes indexes;
+    uint64_t holders;     /* as in struct findings */
     sim_ns at, proven_at; /* only a crash proves that a debt is forbidden */
     int server;
     struct moment moment;       /* at which its place was reached */

@@ -3,6 +3,12 @@
  * for leaders, and step 5 of AppendEntries. */
 #include "tester/debug/diagnose/witness.h"
 
+/* For each leader, the followers whose acknowledgement of an earlier term has
+ * arrived while it led `term`, as bits. */
+static struct late_replies {
+    uint64_t term, senders;
+} late_replies[VERDICT_SERVERS];
+
 static uint64_t least(uint64_t a, uint64_t b)
 {
     return a < b ? a : b;
@@ -82,6 +88,20 @@ static uint64_t term_of(const struct witness *w, int leader, uint64_t index)
     return slot->sent_in == w->servers[leader].led ? slot->sent.term : 0;
 }
 
+static void note_late_reply(const struct witness *w, const struct passage *p)
+{
+    struct late_replies *late = &late_replies[p->from];
+    const struct seen *seen = &w->servers[p->from];
+    if (!leads(seen) || p->request.term >= seen->led) {
+        return;
+    }
+
+    if (late->term != seen->led) {
+        *late = (struct late_replies){.term = seen->led};
+    }
+    late->senders |= UINT64_C(1) << p->to;
+}
+
 void commits_returned(struct witness *w, const struct passage *p,
                       struct answer answer)
 {
@@ -89,10 +109,15 @@ void commits_returned(struct witness *w, const struct passage *p,
     struct link *link = link_of(w, p->from, p->to);
     struct seen *seen = &w->servers[p->from];
     int count = group_of(w, p->from)->count;
-    if (!answer.yes || answer.term > request->term || request->unfinished ||
-        request->term != link->term) {
+    if (!answer.yes || answer.term > request->term || request->unfinished) {
         return;
     }
+
+    note_late_reply(w, p);
+    if (request->term != link->term) {
+        return;
+    }
+
     raise_to(&link->confirmed, request_end(request));
     /* A field of the Raft's own may repeat an acknowledgement that was lost. */
     raise_to(&link->confirmed, answer.says_more ? p->accepted_then : 0);
@@ -102,6 +127,27 @@ void commits_returned(struct witness *w, const struct passage *p,
     raise_to(&seen->may_commit, held_by(w, p->from, count)); /* §5.4.2 */
     raise_to(&seen->may_commit,
              answer.says_more ? w->servers[p->to].may_commit : 0);
+}
+
+static struct claim *blame_minority(struct witness *w, int server,
+                                    uint64_t index)
+{
+    const struct seen *seen = &w->servers[server];
+    const struct late_replies *late = &late_replies[server];
+    int count = group_of(w, server)->count;
+    uint64_t lawful = holders(w, server, index);
+    uint64_t all = lawful | (late->term == seen->led ? late->senders : 0);
+    bool needs_late = __builtin_popcountll(all) + 1 > count / 2;
+
+    struct claim *made = forbidden_step(
+        w, needs_late ? OLD_REPLY_COUNTED : MINORITY_COMMITTED, server, NULL,
+        to_commit(seen->may_commit + 1, index),
+        "the leader of term %" PRIu64 ", server %d, committed index %" PRIu64
+        ", but only %d of the %d other servers had acknowledged it in "
+        "that term",
+        seen->led, server, index, __builtin_popcountll(lawful), count - 1);
+    made->holders = lawful;
+    return made;
 }
 
 static struct claim *blame_leader(struct witness *w, int server, uint64_t index)
@@ -118,14 +164,7 @@ static struct claim *blame_leader(struct witness *w, int server, uint64_t index)
             "own term",
             seen->led, server, index);
     }
-    return forbidden_step(
-        w, MINORITY_COMMITTED, server, NULL,
-        to_commit(seen->may_commit + 1, index),
-        "the leader of term %" PRIu64 ", server %d, committed index %" PRIu64
-        ", but only %d of the %d other servers had acknowledged it in "
-        "that term",
-        seen->led, server, index,
-        __builtin_popcountll(holders(w, server, index)), count - 1);
+    return blame_minority(w, server, index);
 }
 
 static struct claim *blame_follower(struct witness *w, int server,

@@ -2,6 +2,7 @@
  * Layer: tester/debug/diagnose. See witness.h. */
 #include <string.h>
 
+#include "tester/debug/diagnose/parties.h"
 #include "tester/debug/diagnose/witness.h"
 #include "tester/util/quoted.h"
 #include "tester/util/wire_field.h"
@@ -269,10 +270,24 @@ static bool are_alike(const struct flow *a, const struct flow *b)
            shape_of(&a->replies) == shape_of(&b->replies);
 }
 
-/* A service's own calls come first, and calls that cannot arrive last. */
+/* Is one of its ends the server with this number, counted from 1? */
+static bool involves(const struct flow *flow, int number)
+{
+    return number > 0 && number <= traffic.w->count &&
+           (flow->from | flow->to) >> (number - 1) & 1;
+}
+
+static bool is_of_named(const struct flow *flow)
+{
+    const struct verdict *verdict = traffic.w->lab->verdict;
+    return involves(flow, verdict->blamed) || involves(flow, verdict->named);
+}
+
+/* A service's own calls come first, and calls that cannot arrive last. Among
+ * equals, those of the named server come first. */
 static uint64_t weight_of(const struct flow *flow)
 {
-    uint64_t rank = 2 * !flow->is_raft + !flow->is_cut;
+    uint64_t rank = 4 * !flow->is_raft + 2 * !flow->is_cut + is_of_named(flow);
     return flow->requests.count == 0 ? 0 : rank << 32 | flow->requests.count;
 }
 
@@ -334,6 +349,21 @@ static uint64_t silent_in(const struct group *group)
     return servers;
 }
 
+/* A scenario may close a link without making its server unreachable. */
+static bool is_closed(const struct flow *flow)
+{
+    const struct verdict *verdict = traffic.w->lab->verdict;
+    uint64_t cut_off = 0;
+
+    for (uint32_t i = 0; i < verdict->state_count; i++) {
+        const struct server_state *state = &verdict->states[i];
+        if ((flow->to & state->closed) == flow->to) {
+            cut_off |= UINT64_C(1) << state->index;
+        }
+    }
+    return flow->from != 0 && (flow->from & cut_off) == flow->from;
+}
+
 static void put_flow(struct text *text, const struct flow *flow)
 {
     uint64_t calls = flow->requests.count, replies = flow->replies.count;
@@ -348,7 +378,8 @@ static void put_flow(struct text *text, const struct flow *flow)
                  replies == 1 ? "reply" : "replies");
         put_pile(text, &flow->replies);
     } else if (!flow->is_cut) {
-        text_put(text, "; no reply");
+        text_put(text, "; no reply%s",
+                 is_closed(flow) ? "; the test has closed that link" : "");
     }
     text_put(text, "\n");
 }
@@ -384,6 +415,22 @@ static void put_absent(struct text *text, const struct flow *first,
     }
 }
 
+static void put_no_calls(struct text *text)
+{
+    const struct witness *w = traffic.w;
+    const char *callers = w->lab->test->service ? "server or clerk" : "server";
+
+    if (w->count == 1 && !w->lab->test->service) {
+        text_put(text, "the cluster has only one server, so no other can vote "
+                       "for it or reply to it\n");
+    } else if (w->last_call == 0) {
+        text_put(text, "no %s has ever called a server\n", callers);
+    } else {
+        text_put(text, "since %.3f s, no %s has called a server\n",
+                 seconds(traffic.since), callers);
+    }
+}
+
 void put_traffic(struct text *text, bool with_raft, bool with_clients)
 {
     move_window();
@@ -395,8 +442,7 @@ void put_traffic(struct text *text, bool with_raft, bool with_clients)
         return;
     }
     if (traffic.count == 0) {
-        text_put(text, "since %.3f s, no server or clerk has called a server\n",
-                 seconds(traffic.since));
+        put_no_calls(text);
     }
     /* Raft's own calls matter little to a service, and hopeless ones to all. */
     for (struct flow flow = first;
@@ -409,6 +455,13 @@ void put_traffic(struct text *text, bool with_raft, bool with_clients)
         }
         if (lines++ == 0) {
             text_put(text, "since %.3f s, ", seconds(traffic.since));
+        }
+
+        /* `why` tells the exchange with a refusing server itself, and the
+         * faults that have cut a link. */
+        if (!is_of_named(&flow) || flow.is_cut || is_closed(&flow) ||
+            involves(&flow, traffic.w->lab->verdict->diagnosed.refuser)) {
+            parties_note_aside(text);
         }
         put_flow(text, &flow);
     }

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "base/assert.h"
+#include "tester/debug/follow/changes.h"
 
 static struct text text_in(char sentence[SENTENCE_BYTES])
 {
@@ -31,6 +32,7 @@ void account_wants(struct account *account, uint32_t turn)
 
 struct text account_nothing(struct account *account)
 {
+    account->spare = (struct draft_item){.sentence = ""};
     account->latest = &account->spare;
     return text_in(account->spare.sentence);
 }
@@ -44,8 +46,8 @@ struct text account_item(struct account *account, enum part part,
     }
 
     account->latest = &account->items[account->item_count++];
-    *account->latest =
-        (struct draft_item){part, order, at, part == BACKGROUND, aim, ""};
+    *account->latest = (struct draft_item){
+        part, order, at, part == BACKGROUND, aim, .sentence = ""};
     account_wants(account, aim.turn);
     return text_in(account->latest->sentence);
 }
@@ -66,6 +68,35 @@ bool account_has(const struct account *account, uint32_t turn)
     return false;
 }
 
+void account_keeps(struct account *account, uint32_t write)
+{
+    struct draft_item *item = account->latest;
+    LAB_ASSERT(item && item->changes[CHANGES_NAMED - 1] == 0);
+
+    item->changes[item->changes[0] != 0] = write;
+    if (item != &account->spare) {
+        account_wants(account, write_at(account->facts, write)->turn);
+    }
+}
+
+static void quote_item(const struct account *account,
+                       const struct draft_item *draft, struct excerpt *excerpt)
+{
+    excerpt_of(excerpt, account->facts, account->sources, draft->aim);
+    if (draft->read_end > 0) {
+        rank_for_read(excerpt, account, draft);
+    }
+
+    for (size_t i = 0; i < CHANGES_NAMED; i++) {
+        struct quote *quote = quote_of_change(
+            excerpt, account->facts, account->sources, draft->changes[i]);
+        if (quote) {
+            quote->makes_change[i] = true;
+        }
+    }
+    excerpt_sort(excerpt);
+}
+
 void account_quote(const struct account *account, struct explanation *to)
 {
     memcpy(to->heading, account->heading, sizeof(to->heading));
@@ -84,9 +115,10 @@ void account_quote(const struct account *account, struct explanation *to)
             item->has_time = draft->at != NEVER;
             item->at = item->has_time ? draft->at : 0;
             item->needs_code = draft->needs_code;
+            item->is_of_read = draft->read_end > 0;
             memcpy(item->sentence, draft->sentence, sizeof(item->sentence));
-            excerpt_of(&item->excerpt, account->facts, account->sources,
-                       draft->aim);
+            item->second_change = draft->second_change;
+            quote_item(account, draft, &item->excerpt);
         }
     }
     LAB_ASSERT(to->item_count == account->item_count);
@@ -181,10 +213,12 @@ struct text account_turn(struct account *account, enum part part,
     return text;
 }
 
-void put_effect(struct text *to, const struct facts *facts,
-                struct effect effect)
+void put_change(struct text *to, struct account *account, struct effect effect)
 {
+    const struct facts *facts = account->facts;
     char before[VALUE_BYTES], after[VALUE_BYTES];
+    account_keeps(account, effect.after);
+
     value_of(facts, effect.before, before);
     value_of(facts, effect.after, after);
     text_put(to, "%s", LABEL_OF(facts, effect.after));
@@ -199,9 +233,14 @@ void put_effect(struct text *to, const struct facts *facts,
     text_put(to, " to %s", after);
 }
 
-void put_effects(struct text *to, const struct facts *facts, uint32_t turn)
+void put_effects(struct text *to, struct account *account, uint32_t turn)
 {
-    enum { SHOWN = 2 };
+    enum { SHOWN = CHANGES_NAMED };
+    const struct facts *facts = account->facts;
+    struct draft_item *item = account->latest;
+    const char *second = NULL;
+    LAB_ASSERT(to->end == item->sentence + SENTENCE_BYTES);
+
     struct effect lesser[SHOWN];
     size_t count = 0, others = 0;
     for (uint32_t i = 0; i < facts->effects.count; i++) {
@@ -214,21 +253,26 @@ void put_effects(struct text *to, const struct facts *facts, uint32_t turn)
         if (field->is_state && count < SHOWN &&
             (field->is_replicated ||
              turn_at(facts, turn)->kind != TURN_ENTRY)) {
+            second = count > 0 ? to->at : NULL;
             text_put(to, count++ == 0 ? "changed " : ", ");
-            put_effect(to, facts, effect);
+            put_change(to, account, effect);
         } else if (others++ < SHOWN) {
             lesser[others - 1] = effect;
         }
     }
     for (size_t i = 0; count == 0 && i < others && i < SHOWN; i++) {
-        text_put(to, "%s%s",
-                 i > 0            ? ", "
-                 : others > SHOWN ? "changed "
-                                  : "changed only ",
+        text_put(to, "%s%s", i > 0 ? ", " : "changed only ",
                  LABEL_OF(facts, lesser[i].after));
     }
     text_put(to, "%s",
-             count + others == 0                ? "changed no visible variable"
-             : others > (count > 0 ? 0 : SHOWN) ? " and more"
-                                                : "");
+             count + others == 0       ? "changed no visible variable"
+             : count > 0 && others > 0 ? " and more"
+             : others > SHOWN          ? " and the like"
+                                       : "");
+
+    if (second) {
+        item->second_change =
+            (struct clause){(size_t)(second - item->sentence),
+                            (size_t)(to->at - item->sentence)};
+    }
 }

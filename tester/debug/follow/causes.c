@@ -92,7 +92,7 @@ struct text tell_answer(struct account *account, enum part part,
         }
         text = account_turn(account, part,
                             (struct aim){entry, .is_execution = true});
-        text_put(&text, "executed %s; the reply was %s", what,
+        text_put(&text, "reached %s; the reply was %s", what,
                  text_at(facts, call->reply));
         return text;
     }
@@ -145,7 +145,30 @@ struct text tell_turn(struct account *account, enum part part, struct aim aim)
                  call->to, text_at(facts, call->method));
     }
     text_put(&text, "%s", turn->call > 0 ? "and " : "");
-    put_effects(&text, facts, number);
+    put_effects(&text, account, number);
+    return text;
+}
+
+struct text tell_change(struct account *account, enum part part,
+                        struct effect effect)
+{
+    const struct facts *facts = account->facts;
+    struct aim aim = aim_at_write(facts, effect.after);
+    aim.style = AIM_GUARDS;
+
+    const struct turn *turn = turn_at(facts, aim.turn);
+    const struct journal_call *call = call_at(facts, turn->call);
+    struct text text = account_turn(account, part, aim);
+
+    text_put(&text, "changed ");
+    put_change(&text, account, effect);
+    if (handles_reply(turn)) {
+        text_put(&text, " after it got %s for its %s of %.3f s",
+                 call->has_returned ? text_at(facts, call->reply) : "no reply",
+                 text_at(facts, call->method), (double)call->at / 1e6);
+    } else if (turn->kind == TURN_HANDLER && turn->call > 0) {
+        text_put(&text, " after it got %s", text_at(facts, call->request));
+    }
     return text;
 }
 
@@ -362,7 +385,7 @@ void tell_effect(struct account *account, enum part part, struct effect effect,
             ? aim_at_restoring(writer, cell_of(facts, effect.after)->field)
             : aim_at_write(facts, effect.after));
     text_put(&text, is_restored ? "restored " : "changed ");
-    put_effect(&text, facts, effect);
+    put_change(&text, account, effect);
     if (with_origin && !is_restored &&
         life_of(facts, partner_of(facts, writer))->role ==
             life_of(facts, writer)->role) {

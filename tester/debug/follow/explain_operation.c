@@ -161,7 +161,7 @@ static void tell_handler(struct account *account, enum part usual,
                  ", while the handler of an earlier copy was still waiting");
     } else if (!is_direct) {
         text_put(&text, ", and ");
-        put_effects(&text, facts, call->handler);
+        put_effects(&text, account, call->handler);
     }
 }
 
@@ -208,7 +208,7 @@ static void tell_copies(struct account *account, uint32_t number)
                 account_turn(account, WENT_WRONG, (struct aim){.turn = i});
             text_put(&text, "got another copy of %s, and ",
                      text_at(facts, call_at(facts, number)->request));
-            put_effects(&text, facts, i);
+            put_effects(&text, account, i);
         }
     }
 }

@@ -138,7 +138,7 @@ static void tell_exchange(struct account *account, uint32_t number)
         struct text text =
             account_turn(account, WENT_WRONG, (struct aim){.turn = resumer});
         text_put(&text, "got that reply, and ");
-        put_effects(&text, facts, resumer);
+        put_effects(&text, account, resumer);
 
         /* What keeps the caller from backing up belongs to the stall itself. */
         tell_inputs(account, CAME_BEFORE, resumer, 1);

@@ -353,6 +353,7 @@ static void tell_steps(struct account *account, struct difference difference,
                  writes[i] == 0 ? "did not change" : "changed",
                  LABEL_OF(facts, writes[writes[i] > 0 ? i : !i]),
                  is_outside ? " outside the log" : "");
+        account_keeps(account, writes[i]);
     }
 }
 

@@ -97,7 +97,7 @@ static uint32_t tell_round(struct account *account, enum part part,
     put_outcomes(&text, facts, first);
     if (handler > 0) {
         text = account_turn(account, BACKGROUND, (struct aim){.turn = handler});
-        put_effects(&text, facts, handler);
+        put_effects(&text, account, handler);
         account_needs_code(account, true);
     }
     if (resumer > 0 && part == WENT_WRONG && !account_has(account, resumer)) {

@@ -150,7 +150,7 @@ static void tell_refusal(struct search *search, uint32_t number)
                                                 : (struct aim){.turn = number});
     text_put(&text, "got %s, but did not store it; it ",
              is_snapshot ? "a snapshot with the value" : "the value");
-    put_effects(&text, facts, number);
+    put_effects(&text, search->account, number);
     if (!is_snapshot) {
         tell_transfer(search->account, WENT_WRONG, turn_at(facts, number)->life,
                       turn_at(facts, number)->order);
@@ -303,7 +303,7 @@ static void tell_execution(struct search *search)
             struct text text = account_turn(search->account, CAME_BEFORE,
                                             aim_at_write(facts, write));
             text_put(&text, "then changed ");
-            put_effect(&text, facts, facts->effects.at[i]);
+            put_change(&text, search->account, facts->effects.at[i]);
             tell_origin(search->account, CAME_BEFORE,
                         write_at(facts, write)->turn);
             break;
@@ -314,8 +314,8 @@ static void tell_execution(struct search *search)
             account_turn(search->account, stored > 0 ? CAME_BEFORE : WENT_WRONG,
                          stored > 0 ? aim_at_write(facts, stored)
                                     : (struct aim){.turn = turn});
-        text_put(&text, "executed the write, and ");
-        put_effects(&text, facts, turn);
+        text_put(&text, "reached the write, and ");
+        put_effects(&text, search->account, turn);
     }
     struct text text = tell_answer(
         search->account, is_entry ? BACKGROUND : WENT_WRONG, search->ack, NULL);
@@ -405,7 +405,7 @@ static void tell_repeat(struct search *search)
         struct text text = account_turn(search->account, WENT_WRONG, aim);
         text_put(&text, "got the value from server %d, and ",
                  turn_at(facts, partner_of(facts, own->turn))->host);
-        put_effects(&text, facts, own->turn);
+        put_effects(&text, search->account, own->turn);
         tell_origin(search->account, WENT_WRONG, own->turn);
         const struct whereabout *kept = whereabout_before(
             &search->places, turn_at(facts, partner_of(facts, own->turn))->life,

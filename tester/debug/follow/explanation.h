@@ -12,6 +12,7 @@ enum {
     CONDITIONS_MAX = 3,
     QUOTES_MAX = 160,
     QUOTE_LOADS = 2,
+    CHANGES_NAMED = 2,
     SENTENCE_BYTES = 400,
     QUOTED_NAME_BYTES = 64,
 };
@@ -38,6 +39,8 @@ struct quote {
     /* Its first and last place in the turn, in its function's last call. */
     uint32_t began, ran;
     uint32_t loads[QUOTE_LOADS]; /* the trace's writes that it has read */
+    /* It has made the first or the second change that the sentence names. */
+    bool makes_change[CHANGES_NAMED];
     bool is_marked; /* the trace proves that this statement did the damage */
 };
 
@@ -59,13 +62,20 @@ enum part {
     PARTS,
 };
 
+/* Bytes of a sentence, without the one at `end`. */
+struct clause {
+    size_t begin, end;
+};
+
 struct item {
     enum part part;
     uint32_t order; /* in the run */
     bool has_time;
     uint64_t at;
     bool needs_code; /* without a quote, its sentence says too little */
+    bool is_of_read; /* its sentence is short, and its code says everything */
     char sentence[SENTENCE_BYTES];
+    struct clause second_change; /* goes if its statement gets no row */
     struct excerpt excerpt;
 };
 

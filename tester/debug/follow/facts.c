@@ -76,7 +76,8 @@ static void count_entry(struct facts *facts, struct number_map *writers,
  * unit from seconds to nanoseconds? */
 static bool is_time(const struct journal_write *write)
 {
-    uint64_t now = 3600 + write->at / 1000000, value = write->value.bits;
+    uint64_t now = SIM_UPTIME_START / SIM_SECOND + write->at / 1000000;
+    uint64_t value = write->value.bits;
     for (int unit = 0; unit < 3 && value > now + 60; unit++) {
         value /= 1000;
     }
@@ -147,6 +148,28 @@ static void classify_fields(struct facts *facts)
     free(all);
 }
 
+/* A table with an element for each server gets them all in one turn. */
+static void find_growth(struct facts *facts)
+{
+    const struct journal *trace = facts->trace;
+    struct number_map firsts = {0}; /* by life and field: 1 + a turn */
+
+    for (uint32_t i = 1; i < trace->writes.count; i++) {
+        const struct journal_cell *cell = cell_of(facts, i);
+        if (write_at(facts, i)->before > 0) {
+            continue;
+        }
+
+        uint32_t turn = write_at(facts, i)->turn + 1;
+        uint32_t *first = number_map_get(
+            &firsts, (uint64_t)cell->life << 32 | cell->field, sizeof(*first));
+        *first = *first > 0 ? *first : turn;
+        facts->fields[cell->field].grows |=
+            *first != turn || cell->indexes[0] >= JOURNAL_SERVERS_MAX;
+    }
+    number_map_free(&firsts);
+}
+
 void facts_open(struct facts *facts, const struct survey *survey,
                 const struct journal *trace, int servers)
 {
@@ -165,6 +188,7 @@ void facts_open(struct facts *facts, const struct survey *survey,
 
     find_effects(facts);
     classify_fields(facts);
+    find_growth(facts);
 }
 
 void facts_close(struct facts *facts)

@@ -17,6 +17,7 @@ struct field_facts {
                            changes,    or in a Raft, a timer or a count of replies
                          */
 
+    bool grows;    /* it gains elements, as a log does, or has very many */
     bool is_state; /* it changes, and is no capacity and not routine */
 };
 
@@ -98,6 +99,18 @@ static inline const char *value_of(const struct facts *facts, uint32_t write,
 static inline bool is_in_node(const struct facts *facts, uint32_t write)
 {
     return facts->trace->names.at[cell_of(facts, write)->name].is_in_node;
+}
+
+/* The other server that is the only index of a write's variable; -1: none. */
+static inline int peer_of(const struct facts *facts, uint32_t write)
+{
+    const struct journal_cell *cell = cell_of(facts, write);
+    bool is_peer = facts->trace->names.at[cell->name].index_count == 1 &&
+                   !facts->fields[cell->field].grows &&
+                   !is_in_node(facts, write) &&
+                   cell->indexes[0] < (uint32_t)facts->servers &&
+                   cell->indexes[0] != (uint32_t)cell->server;
+    return is_peer ? (int)cell->indexes[0] : -1;
 }
 
 /* Are they the same variable, perhaps of different lives? */

@@ -21,10 +21,12 @@ struct inquiry {
     enum inquiry_kind kind;
     const struct verdict *verdict;
     int server;       /* that the failure or the user names; -1: none */
+    bool is_of_user;  /* the user asks about that server */
     bool is_refusing; /* that server keeps refusing a Raft's requests */
     bool is_of_size;  /* a service has saved too much */
     struct moment moment;
     sim_ns stuck_since;            /* 0: the run is not known to be stuck */
+    struct early_commit commit;    /* that is the mistake; index 0: none is */
     const struct code_site *place; /* of the mistake or of the bad access */
     bool is_assumed; /* the mistake rests on guessed names, so it is no proof */
 };

@@ -51,7 +51,7 @@ void tell_transfer(struct account *account, enum part part, uint32_t life,
             account_turn(account, part, (struct aim){turn, .style = AIM_DATA});
         text_put(&text, "took state from server %d, and ",
                  turn_at(facts, partner_of(facts, turn))->host);
-        put_effects(&text, facts, turn);
+        put_effects(&text, account, turn);
         tell_origin(account, part, turn);
     }
 }

@@ -158,8 +158,8 @@ static void put_way(struct text *to, const struct code_map *code,
         is_in(statement, next)) {
         text_put(to, "one of its branches");
     } else {
-        text_put(to, "%sbranch to line %u", tests > 1 ? "one " : "",
-                 next->line);
+        text_put(to, "%s to line %u",
+                 tests > 1 ? "one of its tests led" : "branch", next->line);
     }
 }
 
@@ -259,7 +259,12 @@ static void count_all(struct contrasting *c)
     if (neighbours.has_seeds) {
         play_seeds(c);
     }
-    play_neighbours(c, &neighbours);
+
+    /* Code that fails at every seed usually lacks a step, and a missing step
+     * has no branch. Other tests would only set this one's workload apart. */
+    if (c->runs.passing > 0 || c->runs.failing <= SEEDS_IF_ALL_FAIL) {
+        play_neighbours(c, &neighbours);
+    }
     free(neighbours.at);
 }
 

@@ -43,6 +43,8 @@ struct evidence {
     struct explanation explanation;
     const struct variables *variables; /* of the story; may be NULL */
 
+    struct notes also_found; /* the advice and warnings of the whole run */
+
     bool has_story; /* else the run is too costly to repeat many times */
     struct story story;
     bool has_picture;
@@ -60,6 +62,12 @@ void evidence_release(struct evidence *evidence);
 static inline bool evidence_has_mistake(const struct evidence *evidence)
 {
     return evidence->diagnosis.findings.step[0] != '\0';
+}
+
+static inline bool evidence_is_explained(const struct evidence *evidence)
+{
+    return evidence->explanation.item_count > 0 ||
+           evidence->explanation.conditions.count > 0;
 }
 
 /* Print lines that take at most SCREEN_ROWS once they are wrapped at this

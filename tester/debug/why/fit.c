@@ -24,7 +24,10 @@ enum {
 enum { PAIR = 2, FEW = 3 }; /* quotes of an item */
 enum { BEST_CONDITION = 1, ALL_CONDITIONS = (1 << CONDITIONS_MAX) - 1 };
 
+enum form { LEFT_OUT, BRIEF, WHOLE }; /* of a remark */
+
 struct page {
+    const struct remarks *remarks;
     const struct retold *steps;
     const struct explanation *explanation;
     struct room room;
@@ -34,6 +37,7 @@ struct page {
     bool joins_steps;    /* into paragraphs */
     bool has_heading;    /* not if it would cost the only item its code */
     bool quotes_below;   /* the lab's own files have had their rows */
+    enum form forms[REMARKS_MAX];
     bool has_condition[CONDITIONS_MAX];
     struct shown {
         bool is_shown;
@@ -123,6 +127,41 @@ static void print_conditions(const struct page *page, FILE *to)
     }
 }
 
+static void print_remarks(const struct page *page, FILE *to)
+{
+    for (size_t i = 0; i < page->remarks->count; i++) {
+        const struct remark *remark = &page->remarks->at[i];
+        if (page->forms[i] != LEFT_OUT) {
+            fputs(page->forms[i] == WHOLE ? remark->whole : remark->brief, to);
+        }
+    }
+}
+
+/* The quote behind an item's first or second change; count: none is known. */
+static size_t find_change(const struct excerpt *excerpt, size_t change)
+{
+    size_t i = 0;
+    while (i < excerpt->count && !excerpt->at[i].makes_change[change]) {
+        i++;
+    }
+    return i;
+}
+
+/* A sentence names no change whose statement is left out. */
+static void write_sentence(char to[SENTENCE_BYTES], const struct item *item,
+                           const struct shown *shown)
+{
+    size_t second = find_change(&item->excerpt, 1);
+    struct clause span = item->second_change;
+
+    if (second < item->excerpt.count && !shown->chosen[second]) {
+        snprintf(to, SENTENCE_BYTES, "%.*s and more%s", (int)span.begin,
+                 item->sentence, item->sentence + span.end);
+    } else {
+        memcpy(to, item->sentence, SENTENCE_BYTES);
+    }
+}
+
 static void print_page(const struct page *page, FILE *to)
 {
     const struct explanation *explanation = page->explanation;
@@ -130,6 +169,7 @@ static void print_page(const struct page *page, FILE *to)
                               .foremost = &explanation->items[0].excerpt.at[0]};
     size_t sorted[ITEMS_MAX], count = sort_shown(page, sorted), next_step = 0;
 
+    print_remarks(page, to);
     if (page->has_heading && explanation->heading[0] != '\0' && count > 0) {
         fprintf(to, "%s\n", explanation->heading);
     }
@@ -137,7 +177,8 @@ static void print_page(const struct page *page, FILE *to)
     for (size_t i = 0; i < count; i++) {
         const struct item *item = &explanation->items[sorted[i]];
         size_t rows = page->items[sorted[i]].sentence_rows;
-        char prefix[32] = "      ";
+        char prefix[32] = "      ", sentence[SENTENCE_BYTES];
+        write_sentence(sentence, item, &page->items[sorted[i]]);
         if (page->steps->count == 0) {
             snprintf(prefix, sizeof(prefix),
                      item->has_time ? "  at %.3f s " : "  ",
@@ -145,8 +186,7 @@ static void print_page(const struct page *page, FILE *to)
         }
 
         print_steps(page, &next_step, item->at, to);
-        print_cut(prefix, item->sentence, 0, (struct room){rows, listing.width},
-                  to);
+        print_cut(prefix, sentence, 0, (struct room){rows, listing.width}, to);
         fputc('\n', to);
         listing_print(&listing, &item->excerpt, page->items[sorted[i]].chosen,
                       to);
@@ -195,8 +235,7 @@ static bool is_quoted(const struct page *page, const struct statement *own)
 {
     for (size_t i = 0; i < page->explanation->item_count; i++) {
         const struct excerpt *excerpt = &page->explanation->items[i].excerpt;
-        for (size_t k = 0; page->items[i].quoted > 0 && k < excerpt->count;
-             k++) {
+        for (size_t k = 0; page->items[i].is_shown && k < excerpt->count; k++) {
             const struct statement *other = &excerpt->at[k].statement;
             if (page->items[i].chosen[k] && other->file == own->file &&
                 other->first <= own->last && own->first <= other->last) {
@@ -288,12 +327,14 @@ static bool has_room_for_turn(const struct page *page)
     for (size_t i = 0; i < page->explanation->item_count; i++) {
         const struct item *item = &page->explanation->items[i];
         turns += page->items[i].is_shown && item->has_time &&
-                 item->excerpt.count > 0;
+                 !item->is_of_read && item->excerpt.count > 0;
     }
     return turns < 2 || turns < page->room.rows / ROWS_PER_ITEM;
 }
 
-/* Show an item with its first statement, even if that shortens its sentence. */
+/* Show an item with its first statement, even if that shortens its sentence.
+ * If it names a change, it needs the statement behind that on the page.
+ */
 static void add_item(struct page *page, size_t number)
 {
     enum { ROWS_LEAST = 2 };
@@ -303,17 +344,44 @@ static void add_item(struct page *page, size_t number)
                   : item->part == WENT_WRONG ? SENTENCE_ROWS
                                              : ROWS_LEAST;
 
+    size_t change = find_change(&item->excerpt, 0);
+    bool adds_change = change < item->excerpt.count &&
+                       !is_quoted(page, &item->excerpt.at[change].statement);
+
+    /* That statement does not use up the item's share, unless it is the best.
+     */
     shown->is_shown = true;
+    if (adds_change) {
+        shown->chosen[change] = true;
+        shown->quoted = change == 0;
+    }
+
     for (size_t rows = most; rows >= ROWS_LEAST; rows--) {
         shown->sentence_rows = rows;
-        if (fits(page) && add_quote(page, number, LEADS_TO_EVENT)) {
+        if (fits(page) &&
+            (shown->quoted > 0 || add_quote(page, number, LEADS_TO_EVENT))) {
             return;
         }
     }
 
     shown->sentence_rows = most;
     shown->sentence_rows = fits(page) ? most : ROWS_LEAST;
-    shown->is_shown = fits(page) && !item->needs_code;
+    if (!fits(page) || (item->needs_code && !adds_change)) {
+        *shown = (struct shown){.is_shown = false};
+    }
+}
+
+/* A read shows its result and each condition that has let it return. */
+static void add_first_item(struct page *page)
+{
+    if (page->explanation->item_count == 0) {
+        return;
+    }
+
+    add_item(page, 0);
+    if (page->items[0].is_shown && page->explanation->items[0].is_of_read) {
+        add_quotes(page, MAKES_EVENT, FEW);
+    }
 }
 
 static void add_items(struct page *page, enum part part)
@@ -371,8 +439,20 @@ static unsigned urgent_conditions(struct page without)
     return urgent;
 }
 
+static bool lacks_remark(const struct page *page)
+{
+    bool lacks = false;
+    for (size_t i = 0; i < page->remarks->count; i++) {
+        lacks |= page->remarks->at[i].weight < LIES_BESIDE &&
+                 page->forms[i] == LEFT_OUT;
+    }
+    return lacks;
+}
+
+/* No hint appears while a fact about the failure has found no room. */
 static void add_conditions(struct page *page, unsigned wanted)
 {
+    wanted = lacks_remark(page) ? 0 : wanted;
     for (size_t i = 0; i < page->explanation->conditions.count; i++) {
         if (!page->has_condition[i] && (wanted >> i & 1)) {
             page->has_condition[i] = true;
@@ -381,14 +461,28 @@ static void add_conditions(struct page *page, unsigned wanted)
     }
 }
 
+/* Show the remarks of one weight in this form, as far as they fit. */
+static void add_remarks(struct page *page, enum weight weight, enum form form)
+{
+    for (size_t i = 0; i < page->remarks->count; i++) {
+        enum form before = page->forms[i];
+        if (page->remarks->at[i].weight == weight && before < form) {
+            page->forms[i] = form;
+            page->forms[i] = fits(page) ? form : before;
+        }
+    }
+}
+
 static void choose(struct page *page)
 {
     choose_steps(page);
+    add_remarks(page, NAMES_CAUSE, BRIEF);
+    add_first_item(page);
+    add_remarks(page, CONCERNS_FAILURE, BRIEF);
 
     unsigned urgent = urgent_conditions(*page);
-    if ((urgent & BEST_CONDITION) && page->explanation->item_count > 0 &&
+    if ((urgent & BEST_CONDITION) &&
         has_factor(&page->explanation->conditions, 0, STRIKING)) {
-        add_item(page, 0);
         add_conditions(page, BEST_CONDITION);
     }
     add_items(page, WENT_WRONG);
@@ -397,6 +491,8 @@ static void choose(struct page *page)
 
     add_quotes(page, LEADS_TO_EVENT, FEW);
     add_items(page, CAME_BEFORE);
+    add_remarks(page, NAMES_CAUSE, WHOLE);
+    add_remarks(page, LIES_BESIDE, BRIEF);
     add_conditions(page, ALL_CONDITIONS);
     add_quotes(page, LEADS_TO_EVENT, QUOTES_MAX);
     add_items(page, BACKGROUND);
@@ -404,14 +500,18 @@ static void choose(struct page *page)
 
     page->quotes_below = true;
     add_quotes(page, LEADS_TO_EVENT, QUOTES_MAX);
+    add_remarks(page, CONCERNS_FAILURE, WHOLE);
+    add_remarks(page, LIES_BESIDE, WHOLE);
 }
 
-void fit_print(const struct retold *steps,
+void fit_print(const struct remarks *remarks, const struct retold *steps,
                const struct explanation *explanation, struct room room,
                FILE *to)
 {
-    struct page page = {
-        .steps = steps, .explanation = explanation, .room = room};
+    struct page page = {.remarks = remarks,
+                        .steps = steps,
+                        .explanation = explanation,
+                        .room = room};
     page.room.width = room.width > WIDTH_LEAST ? room.width : WIDTH_LEAST;
 
     choose(&page);

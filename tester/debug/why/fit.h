@@ -5,13 +5,15 @@
 
 #include "tester/debug/follow/explanation.h"
 #include "tester/debug/shrink/retold.h"
+#include "tester/debug/why/remarks.h"
 
 struct room {
     size_t rows, width; /* once the terminal has wrapped the lines */
 };
 
-/* Print every numbered step, and between them the items that fit. */
-void fit_print(const struct retold *steps,
+/* Print the remarks that fit, then every numbered step, and between the steps
+ * the items that fit. */
+void fit_print(const struct remarks *remarks, const struct retold *steps,
                const struct explanation *explanation, struct room room,
                FILE *to);
 

@@ -26,12 +26,6 @@ static bool is_verbose(const struct evidence *evidence)
     return evidence->request.options->verbose;
 }
 
-static bool is_explained(const struct evidence *evidence)
-{
-    return evidence->explanation.item_count > 0 ||
-           evidence->explanation.conditions.count > 0;
-}
-
 static const char *what_broke(const struct verdict *verdict)
 {
     return verdict->what[0] != '\0' ? verdict->what : verdict->run.what;
@@ -92,11 +86,6 @@ static void print_failure_and_mistakes(const struct evidence *evidence,
     mistakes.kind = is_verbose(evidence) ? mistakes.kind : NO_MISTAKE;
     print_findings(mistakes, symptom, to);
     free(symptom);
-
-    if (verdict->blamed > 0 && verdict->advised.what[0] != '\0') {
-        fprintf(to, "  also found: %s: %s\n", verdict->advised.rule,
-                verdict->advised.what);
-    }
 }
 
 /* A shorter run lists its own faults, and a proven mistake needs none. */
@@ -174,17 +163,12 @@ static void print_extras(const struct evidence *evidence, FILE *to)
         fprintf(to, "  the run ended in %s\n", verdict->sites.end.near);
     }
 
-    struct findings seen = evidence->diagnosis.findings;
-    seen.step[0] = seen.assumed[0] = seen.also_found[0] = '\0';
-    if (!is_all) {
-        seen.unread[0] = '\0';
-    }
-    if (is_all || (kind != INTO_MISTAKE &&
-                   !(kind == INTO_SERVICE && is_explained(evidence)))) {
-        print_findings(seen, "", to);
+    if (is_all) {
+        text_print_lines("  not checked: ", evidence->diagnosis.findings.unread,
+                         to);
     }
 
-    if (is_all || !is_explained(evidence)) {
+    if (is_all || !evidence_is_explained(evidence)) {
         print_places(evidence, to);
     }
     if (is_all) {
@@ -202,8 +186,9 @@ static void print_picture_and_code(const struct evidence *evidence, FILE *to)
     if (evidence->has_picture && is_verbose(evidence)) {
         fprintf(to, "picture: %s.html\n", request->stem);
     } else if (evidence->has_picture) {
-        fprintf(to, "picture: %s.html (%s--verbose shows more); ",
-                request->stem, in_make_folder() ? "ARGS=" : "");
+        fprintf(to, "picture: %s.html (%s--verbose shows more)%s",
+                request->stem, in_make_folder() ? "ARGS=" : "",
+                request->code_lines[0] != '\0' ? "; " : "\n");
     }
     fputs(request->code_lines, to);
 }
@@ -281,12 +266,28 @@ static size_t print_whole_lines(const char *text, struct room room, FILE *to)
     return used;
 }
 
+/* Returns the rows that it has taken. */
+static size_t print_fitted(const struct evidence *evidence, struct room room,
+                           FILE *to)
+{
+    struct remarks remarks = remarks_of(evidence);
+    char *text = NULL;
+    FILE *stream = text_stream(&text, NULL);
+    fit_print(&remarks, &evidence->steps, &evidence->explanation, room, stream);
+    fclose(stream);
+    remarks_free(&remarks);
+
+    size_t rows = terminal_rows(text, room.width);
+    fputs(text, to);
+    free(text);
+    return rows;
+}
+
 static void print_everything(const struct evidence *evidence, size_t width,
                              FILE *to)
 {
     print_extras(evidence, to);
-    fit_print(&evidence->steps, &evidence->explanation,
-              (struct room){VERBOSE_ROWS, width}, to);
+    print_fitted(evidence, (struct room){VERBOSE_ROWS, width}, to);
 
     if (evidence->variables) {
         variables_print_final(evidence->variables, false, -1, to);
@@ -302,21 +303,80 @@ static void print_what_fits(const struct evidence *evidence, struct room room,
                             FILE *to)
 {
     enum { TABLE_ROWS_LEAST = 4 };
-    size_t most = is_explained(evidence) ? EXTRA_ROWS : EXTRA_ROWS_ALONE;
+    size_t most =
+        evidence_is_explained(evidence) ? EXTRA_ROWS : EXTRA_ROWS_ALONE;
+    bool has_story =
+        evidence_is_explained(evidence) || evidence->steps.count > 0;
+    if (!has_story) {
+        room.rows = less(room.rows, print_fitted(evidence, room, to));
+    }
+
     size_t spare = less(room.rows, evidence->steps.count);
     char *extras = text_by(print_extras, evidence);
-
     room.rows -= print_whole_lines(
         extras, (struct room){most < spare ? most : spare, room.width}, to);
     free(extras);
 
-    if (is_explained(evidence) || evidence->steps.count > 0) {
-        fit_print(&evidence->steps, &evidence->explanation, room, to);
+    if (has_story) {
+        print_fitted(evidence, room, to);
     } else if (evidence->variables && room.rows >= TABLE_ROWS_LEAST &&
                !verdict_passed(evidence->verdict.kind)) {
         variables_print_some(evidence->variables, room.rows,
                              evidence->inquiry.server, to);
     }
+}
+
+/* Does the text have a number that may be a reading of a server's clock, in
+ * milliseconds or a finer unit? A timer may lie some minutes ahead. */
+static bool shows_clock(const char *text, sim_ns end)
+{
+    const uint64_t first = SIM_UPTIME_START / SIM_MS;
+    const uint64_t last = first + (end + 600 * SIM_SECOND) / SIM_MS;
+
+    while ((text = strpbrk(text, "0123456789"))) {
+        char *rest;
+        uint64_t number = strtoull(text, &rest, 10);
+        for (int unit = 0; unit < 2 && number > last; unit++) {
+            number /= 1000;
+        }
+        if (first <= number && number <= last) {
+            return true;
+        }
+        text = rest;
+    }
+    return false;
+}
+
+/* The caller frees the text. */
+static char *middle_of(const struct evidence *evidence, struct room room)
+{
+    char *text = NULL;
+    FILE *to = text_stream(&text, NULL);
+    if (is_verbose(evidence)) {
+        print_everything(evidence, room.width, to);
+    } else {
+        print_what_fits(evidence, room, to);
+    }
+    fclose(to);
+    return text;
+}
+
+/* A deadline of 3660000 ms beside "at 59.000 s" would look like a bug. */
+static void print_middle(const struct evidence *evidence, struct room room,
+                         FILE *to)
+{
+    static const char note[] =
+        "a server's clock begins at one hour: clock_ms() is 3600000 at 0 s\n";
+    sim_ns end = evidence->verdict.run.now;
+    char *text = middle_of(evidence, room);
+
+    if (shows_clock(text, end)) {
+        free(text);
+        room.rows = less(room.rows, terminal_rows(note, room.width));
+        text = middle_of(evidence, room);
+    }
+    fprintf(to, "%s%s", text, shows_clock(text, end) ? note : "");
+    free(text);
 }
 
 /* A run that was stopped names the threads that have piled up, if any. */
@@ -365,12 +425,7 @@ void evidence_print(const struct evidence *evidence, size_t width, FILE *to)
         terminal_rows(essentials, width) + terminal_rows(ending, width);
 
     fputs(essentials, to);
-    if (is_verbose(evidence)) {
-        print_everything(evidence, width, to);
-    } else {
-        print_what_fits(evidence, (struct room){less(SCREEN_ROWS, used), width},
-                        to);
-    }
+    print_middle(evidence, (struct room){less(SCREEN_ROWS, used), width}, to);
     fputs(ending, to);
 
     free(essentials);

@@ -95,7 +95,7 @@ for kind in '' --lines; do
 done
 cp "$root"/course/stages/*.h "$draft"
 impl=late.so explain TestPhasesRecover --seed 1 --lines-impl late--lines.so
-has 'requests about shard ([0-9]+) .* executed \{kind:3, [^}]*shard:\1,'
+has 'requests about shard ([0-9]+) .* reached \{kind:3, [^}]*shard:\1,'
 quotes 'if (request->kind == INSTALL && shard->step == DELETE)'
 screen_is why/shardkv1-late-install-is-stored
 

@@ -1,7 +1,7 @@
 # The stored screens: tests/screens/README.md.
 
 SCREEN_SCRIPTS := tests/e2e/stored_screens.sh tests/e2e/follow.sh tests/e2e/why_cases.sh tests/e2e/why_subjects.sh \
-    tests/e2e/why_parties.sh
+    tests/e2e/why_parties.sh tests/e2e/why_beliefs.sh
 screens_need := $(foreach s,$(SCREEN_SCRIPTS),$(call thorough_needs_of,$(basename $(notdir $(s)))))
 
 ##@ Stored screens

@@ -473,6 +473,16 @@ static void add_remarks(struct page *page, enum weight weight, enum form form)
     }
 }
 
+/* A remark takes its rows from the hints, and not from the first quotes. */
+static bool has_remark(const struct page *page)
+{
+    bool has = false;
+    for (size_t i = 0; i < page->remarks->count; i++) {
+        has |= page->forms[i] != LEFT_OUT;
+    }
+    return has;
+}
+
 static void choose(struct page *page)
 {
     choose_steps(page);
@@ -486,7 +496,7 @@ static void choose(struct page *page)
         add_conditions(page, BEST_CONDITION);
     }
     add_items(page, WENT_WRONG);
-    add_quotes(page, LEADS_TO_EVENT, PAIR);
+    add_quotes(page, LEADS_TO_EVENT, has_remark(page) ? FEW : PAIR);
     add_conditions(page, urgent);
 
     add_quotes(page, LEADS_TO_EVENT, FEW);

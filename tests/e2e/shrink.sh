@@ -78,7 +78,7 @@ done
 shows 1 'was committed; server . reported that' test TestStrictFigure8Committed --impl "$votes" --lab-state=warn
 
 # The last name ends a line of the failure's text.
-shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" --lab-state=warn
+shrinks 'then: .* applied [a-z], but .* applied [a-z]$' TestRejoin2B 1 "$votes" --lab-state=warn --require-optional
 
 # ---- Where it appears by itself; how far it gets there depends on the machine ----
 file=$scratch/report.json

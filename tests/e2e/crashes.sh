@@ -76,6 +76,12 @@ an_uninitialized_variable_is_named() {
     quotes 'int have;'
 }
 
+it_is_also_named_in_a_run_that_passes() {
+    sed 's/^    timer_reset(\(.*election, 400\) + rand/    int jitter;\n    timer_reset(\1 + (jitter \& 63) + rand/' \
+        "$root/$grown/raft.c" >jitter.c
+    shows 0 'uninitialized memory: the variable jitter ' why TestInitialElection2A --seed 1 --impl jitter.c
+}
+
 the_witness_refuses_a_false_value_line_or_message() {
     thorough || return
     needs gdb || return

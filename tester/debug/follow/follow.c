@@ -235,7 +235,8 @@ static void explain_with_sources(struct followed_run *run,
     /* A trace is of use only if the instrumented build repeats the run. */
     if (inquiry->kind == INTO_CRASH) {
         explain_places(to, run, inquiry, sources, locals);
-    } else if (run->variables->code && take_survey(&survey, run)) {
+    } else if (inquiry->kind != INTO_PASS && run->variables->code &&
+               take_survey(&survey, run)) {
         to->faults = survey.faults;
         to->has_faults = true;
         to->is_of_cost = survey.subject.role == SUBJECT_COST;

@@ -14,6 +14,7 @@ enum inquiry_kind {
     INTO_REFUSAL,  /* a leader's raft_start(), at the moment */
     INTO_TRAFFIC,  /* a Raft sends too much */
     INTO_CRASH,    /* also a deadlock or a bad access, at the verdict's sites */
+    INTO_PASS,     /* only whether the run reads uninitialized memory */
     INTO_SERVER,   /* what a server did last */
 };
 

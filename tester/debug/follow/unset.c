@@ -190,8 +190,8 @@ void explain_unset(struct explanation *to, const struct followed_run *run,
     bool is_erratic = inquiry->fenced.is_erratic;
     bool has_signs = is_erratic || run->variables->unrepeated_block > 0;
     uint64_t steps = inquiry->verdict->run.steps;
-    bool is_whole =
-        has_signs || inquiry->kind == INTO_CRASH || steps < GLANCE_STEPS;
+    bool is_whole = has_signs || inquiry->kind == INTO_CRASH ||
+                    inquiry->kind == INTO_PASS || steps < GLANCE_STEPS;
     keep_suspects(locals, sources, has_signs);
 
     struct suspect culprit;

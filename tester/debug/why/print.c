@@ -65,7 +65,10 @@ static void print_failure_and_mistakes(const struct evidence *evidence,
     mistakes.seen[0] = mistakes.unread[0] = '\0';
 
     if (verdict_passed(verdict->kind)) {
-        fprintf(to, "  but %s\n", mistakes.step);
+        fprintf(to, "  but %s\n",
+                evidence_has_mistake(evidence)
+                    ? mistakes.step
+                    : "the same seed may run differently next time");
         return;
     }
     if (mistakes.comes_first) {
@@ -77,7 +80,12 @@ static void print_failure_and_mistakes(const struct evidence *evidence,
     FILE *lines = text_stream(&symptom, NULL);
     fprintf(lines, "  %s%s%.*s\n", verdict->rule, verdict->rule[0] ? ": " : "",
             (int)first, what);
-    if (is_verbose(evidence) && what[first] == '\n') {
+
+    /* The further lines of a mistake in C say how to repair it. */
+    bool is_advice = verdict->kind == VERDICT_RACE ||
+                     verdict->kind == VERDICT_HEAP ||
+                     verdict->kind == VERDICT_MISUSE;
+    if ((is_verbose(evidence) || is_advice) && what[first] == '\n') {
         text_print_lines("    ", what + first + 1, lines);
     }
     fclose(lines);
@@ -393,7 +401,8 @@ static void print_stopped(const struct evidence *evidence, FILE *to)
 static bool print_no_failure(const struct evidence *evidence, FILE *to)
 {
     enum verdict_kind kind = evidence->verdict.kind;
-    bool is_clean = verdict_passed(kind) && !evidence_has_mistake(evidence);
+    bool is_clean = verdict_passed(kind) && !evidence_has_mistake(evidence) &&
+                    !evidence_is_explained(evidence);
     if (!is_clean && kind != VERDICT_NOT_JUDGED) {
         return false;
     }

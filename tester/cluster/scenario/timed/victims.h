@@ -22,8 +22,8 @@ void victims_begin(struct cluster *c, const struct scenario *scenario);
 void victims_stop(void);
 
 /* Replace the aliases of a step by numbers. A "link" becomes "links", and a
- * demand for "an end to the lag" gets the leader as its server. False: it needs a leader,
- * and there is none. */
+ * demand for "an end to the lag" gets the leader as its server. False: it needs
+ * a leader, and there is none. */
 bool victims_find(struct cluster *c, struct scenario_step *step);
 
 #endif

@@ -82,7 +82,7 @@ def figure_8_story():
     page.settle()
     check(page.text("#head") == "", "no failure before its step")
     page.click("#stepForward")
-    shows("#head", "state machine safety.*mistake: .*an entry of its own term.*applied x")
+    shows("#head", "no committed command is lost.*mistake: .*an entry of its own term.*x was applied")
     shows("#caption", "Step 14 of 15")
     check(current_hash() == same_hash(14, 1, "--impl", WRONG))
     page.press(Keys.LEFT, Keys.PAGE_UP, Keys.RIGHT)
@@ -510,7 +510,7 @@ with Browser(Path.cwd()) as page:
         shows("#variables", "commit_index.*Lines are not shown for a compiled plug-in")
     with Server(LAB, "TestStrictFigure8Small", "--impl", WRONG) as server:
         page.open(server.url)
-        shows("#head", "state machine safety")
+        shows("#head", "no committed command is lost")
     with Server(LAB) as server:
         page.open(server.url)
         chain_partition()

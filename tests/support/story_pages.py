@@ -201,7 +201,7 @@ def links_and_controls(url):
     page.click("#removed")
     check("commits and applies x" in page.text("#caption"), page.text("#caption"))
     page.press(Keys.END)
-    check("state machine safety" in page.text("#caption"), page.text("#caption"))
+    check("no committed command is lost" in page.text("#caption"), page.text("#caption"))
     page.find("#stories").send_keys(Keys.DOWN)
     page.settle()
     page.press(Keys.DOWN, Keys.PAGE_DOWN)

@@ -126,6 +126,12 @@ static void add_observations(struct remarks *all,
         return;
     }
 
+    /* The winner of a needless election has only reacted. The first line says
+     * when it stood, and its traffic would crowd out the cause. */
+    if (evidence->inquiry.kind == INTO_ELECTION) {
+        asides |= ~1U;
+    }
+
     for (const char *at = diagnosis->findings.seen; *at != '\0';
          at = next_line(at), asides >>= 1) {
         char *line = text_of("  observed: %.*s\n", (int)strcspn(at, "\n"), at);

@@ -25,7 +25,8 @@ holds "the story has a picture" test -s "$scratch/s.html"
 shows 1 '^  an election after a silence: ' run "$file" --impl $waits
 shows 0 '^5 passed, 0 failed' run "$file" --seeds 5 --impl $compact
 jq 'del(.watch_silences)' "$file" >"$scratch/unwatched.json"
-shows 0 '^1 passed, 0 failed' run "$scratch/unwatched.json" --impl $waits
+shows 1 '^  an election after a silence: ' run "$scratch/unwatched.json" --impl $waits
+shows 0 '^1 passed, 0 failed' run "$scratch/unwatched.json" --impl $waits --require-optional
 
 thorough || facts_exit
 

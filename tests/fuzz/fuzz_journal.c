@@ -146,8 +146,8 @@ static void explain(const struct journal *trace, uint8_t choice)
     };
     account_write(&account, &inquiry, &facts, &sources, &wanted);
     account_quote(&account, &explanation);
-    fit_print(&(struct retold){NULL, 0}, &explanation,
-              (struct room){ROWS, WIDTH}, output_open(&output));
+    fit_print(&(struct remarks){.count = 0}, &(struct retold){NULL, 0},
+              &explanation, (struct room){ROWS, WIDTH}, output_open(&output));
     output_close(&output);
     LAB_ASSERT(terminal_rows(output.text, WIDTH) <= ROWS);
     free(output.text);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tester/debug/why/evidence.h"
 #include "tester/run/report/rules.h"
 #include "tester/util/text.h"
 

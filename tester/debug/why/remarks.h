@@ -3,7 +3,9 @@
 #ifndef TESTER_DEBUG_WHY_REMARKS_H
 #define TESTER_DEBUG_WHY_REMARKS_H
 
-#include "tester/debug/why/evidence.h"
+#include <stddef.h>
+
+struct evidence;
 
 enum { REMARKS_MAX = 32 };
 

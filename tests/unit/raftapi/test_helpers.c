@@ -216,8 +216,7 @@ START_TEST(a_bad_position_names_the_caller)
 {
     static const char *const messages[] = {
         "LIST_AT: position 2 is past the end of shelf.wares, whose length is 2",
-        "LIST_AT: position -1 is before the start of other.wares, whose length "
-        "is 0",
+        "LIST_AT: position -1 is before the start of other.wares",
         "LIST_TRUNCATE: the count is 3, but shelf.wares has length 2",
         "overstep: LIST_DROP_FRONT: the count is 3, but shelf.wares",
         "LIST_COPY: position 17 is past the end of shelf.wares",

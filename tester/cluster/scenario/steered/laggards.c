@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "base/assert.h"
 #include "tester/cluster/harness/all_checks.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/members.h"
@@ -122,6 +123,7 @@ void laggards_await(struct cluster *c)
             return;
         }
         if (is_late) {
+            LAB_ASSERT(debt.leader >= 0);
             int server = is_in(behind, debt.leader) ? debt.leader
                                                     : __builtin_ctz(behind);
             fail(c, debt, server, limit_ms / 1000);

@@ -149,7 +149,7 @@ static const struct {
     {MEMBER(diagnosed.other_step), ONE_LINE},
     {MEMBER(diagnosed.occasion), ONE_LINE},
     {MEMBER(diagnosed.hints), LINES},
-    {MEMBER(diagnosed.last_seen), ONE_LINE},
+    {MEMBER(gaps.reasons[0]), ONE_LINE},
     {MEMBER(diagnosed.script), LINES},
     {MEMBER(run.thread), ONE_LINE},
     {MEMBER(run.rule), ONE_LINE},

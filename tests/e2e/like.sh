@@ -56,7 +56,7 @@ has 'strict serializability'
 edit reader '.steps[0].every = "Propose"'
 shows 3 'step 1: no such message was sent' run "$file" --seeds 3 --impl "$wrong"
 edit faults '.steps[7].nth = 100000'
-shows 0 '^step 8 .* had no effect: the server has not come to that point' run "$file"
+shows 0 '^step 8 .* had no effect in any pass: the server has not come to that point' run "$file"
 edit episode '.like = "TestPBFailover" | .steps = .steps[:1]'
 shows 3 'has not called play_episode' run "$file"
 edit reader '.seeds = 50'

@@ -218,6 +218,14 @@ a_disk_that_stays_slow_causes_no_warning() {
     has_no W103
 }
 
+a_wait_ends_although_a_slow_disk_falls_behind() {
+    thorough || return
+    patch -s -o hasty.c "$compact" "$root/tests/mutants/right/short-timeouts.patch"
+    write_steps slow.json '{"servers": 5}' '{"do": "slow", "server": 0, "part": "disk", "ms": 600}' \
+        '{"do": "crash", "server": 2}' '{"do": "partition", "with": [3, 4]}' '{"do": "wait", "ms": 5000}'
+    shows 0 '^4 passed' run slow.json --impl hasty.c --seeds 4 --no-diagnosis
+}
+
 correct_designs_pass_drawn_clicks() {
     tally "$root/tests/support/drawn_steps.py" "$lab" clicked 1 2 raft fullraft kvraft kvraft1
     thorough || return

@@ -49,8 +49,8 @@ build/fuzz/fuzz_traft_saved build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-
 build/fuzz/fuzz_verdict: \
     $(call fuzzed,sim/image/mangled.c tester/run/process/*.c tester/cluster/harness/steps.c \
         tester/cluster/harness/mistakes.c tester/cluster/harness/verdict.c tester/cluster/tape/settings_table.c \
-        tester/run/setup/code_ran.c tester/run/setup/policy.c \
-        $(patsubst %,tester/run/report/%.c,causes coverage findings \
+        tester/cluster/harness/gaps.c tester/run/setup/code_ran.c tester/run/setup/policy.c \
+        $(patsubst %,tester/run/report/%.c,causes coverage findings passes \
             print print_failure print_replay print_servers print_table report \
             results rules))
 build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf

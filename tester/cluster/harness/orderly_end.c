@@ -146,14 +146,19 @@ static void end_real(struct lab *lab)
 
 /* The tests end when no handler has work left, so a solution need not expect
  * any. A user's scenario may end at any moment. */
-static bool may_be_busy(struct lab *lab, const struct server *server)
+static bool may_be_busy(struct lab *lab)
 {
-    bool is_busy = server->save_ms > 0 || server->apply_delay > 0;
+    bool is_busy = false;
+    for (int i = 0; i < lab->count; i++) {
+        is_busy |=
+            lab->servers[i].save_ms > 0 || lab->servers[i].apply_delay > 0;
+    }
+
     const struct client *at = lab->clients ? lab->clients->youngest : NULL;
     for (; at; at = at->older) {
         is_busy |= at->calls != NULL;
     }
-    return is_busy && server_runs(server) && !lab->test->driven &&
+    return is_busy && !lab->test->driven &&
            has_all_checks(&(struct cluster){.lab = lab});
 }
 
@@ -178,11 +183,7 @@ void lab_orderly_end(struct lab *lab)
         sim_extend_limit(2 * kill_limit);
     }
 
-    uint64_t busy = 0;
-    for (int i = 0; i < lab->count; i++) {
-        busy |= (uint64_t)may_be_busy(lab, &lab->servers[i]) << i;
-    }
-
+    bool is_busy = may_be_busy(lab);
     isolate(lab);
     if (sim_is_real()) {
         end_real(lab);
@@ -193,7 +194,7 @@ void lab_orderly_end(struct lab *lab)
     for (int i = 0; i < lab->count; i++) {
         struct server *server = &lab->servers[i];
         /* raft_kill() would free the memory that they use. */
-        if (server->open_calls > 0 || busy >> i & 1) {
+        if (server->open_calls > 0 || (is_busy && server_runs(server))) {
             server_take_parts(server);
             sim_node_crash(server->node);
         } else if (server_runs(server)) {

@@ -44,6 +44,7 @@ struct shrunk {
     struct own_steps own; /* of a timed scenario */
     bool is_own;          /* the plan is that of `own` */
     bool fails_earlier;   /* by a check that the test lacked */
+    bool needs_grading;   /* the file fails only if it is run as in a grade */
     int failed, tried;    /* seeds of the plan */
     /* Of choose.h. The caller releases the texts, which the plan borrows. */
     struct scenario texts;

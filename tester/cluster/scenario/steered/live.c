@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/agree.h"
+#include "tester/cluster/harness/all_checks.h"
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/control.h"
 #include "tester/cluster/harness/faults.h"
@@ -115,10 +116,16 @@ static void run_clocks(struct cluster *c)
     }
 }
 
-/* A Raft need not report its state, so look for leaders now and then. */
+/* A Raft need not report its state, so look for leaders now and then. Behind a
+ * slow disk, each look may wait longer than the one before. */
 static void let_run(struct cluster *c, int ms)
 {
-    for (; ms > 0; ms -= OFFER_MS) {
+    enum { OVERTIME_MS = 10000 };
+    sim_ns latest = has_all_checks(c)
+                        ? sim_now() + (sim_ns)(ms + OVERTIME_MS) * SIM_MS
+                        : SIM_FOREVER;
+
+    for (; ms > 0 && sim_now() < latest; ms -= OFFER_MS) {
         sleep_ms((uint64_t)(ms < OFFER_MS ? ms : OFFER_MS));
         newest_leader(c, all_servers(c));
     }

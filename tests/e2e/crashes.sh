@@ -76,6 +76,12 @@ an_uninitialized_variable_is_named() {
     quotes 'int have;'
 }
 
+it_is_named_even_if_a_negative_number_acts_like_zero() {
+    plant uninit-count $grown/raft.c
+    "$lab" why TestContractOneServer --seed 1 --impl ./lab.so --lines-impl ./lines.so >"$out"
+    has 'uninitialized memory: the variable have '
+}
+
 it_is_also_named_in_a_run_that_passes() {
     sed 's/^    timer_reset(\(.*election, 400\) + rand/    int jitter;\n    timer_reset(\1 + (jitter \& 63) + rand/' \
         "$root/$grown/raft.c" >jitter.c

@@ -199,14 +199,25 @@ void explain_unset(struct explanation *to, const struct followed_run *run,
         .sources = sources,
         .locals = locals,
         .with_blocks = is_erratic,
+        .junk = UNSET_BYTE,
         .last_step = is_whole ? steps : GLANCE_STEPS,
     };
-    if ((locals->count > 0 || plan.with_blocks) &&
-        !run->job.run.settings.race && find_culprit(&culprit, run, plan)) {
-        if (culprit.local - 1 < locals->count) {
-            tell_local(to, sources, &locals->at[culprit.local - 1]);
-        } else {
-            tell_block(to, sources, culprit);
-        }
+    if ((locals->count == 0 && !plan.with_blocks) ||
+        run->job.run.settings.race) {
+        return;
+    }
+
+    /* A comparison may treat a negative number like 0, so try the other sign if
+     * the run has given cause. */
+    bool is_found = find_culprit(&culprit, run, plan);
+    if (!is_found && (has_signs || inquiry->kind == INTO_PASS)) {
+        plan.junk = (uint8_t)~UNSET_BYTE;
+        is_found = find_culprit(&culprit, run, plan);
+    }
+
+    if (is_found && culprit.local - 1 < locals->count) {
+        tell_local(to, sources, &locals->at[culprit.local - 1]);
+    } else if (is_found) {
+        tell_block(to, sources, culprit);
     }
 }

@@ -27,6 +27,7 @@ struct trial_plan {
     const struct source_lines *sources;
     const struct locals *locals; /* only the suspects */
     bool with_blocks;            /* which needs a job that fills memory */
+    uint8_t junk;
     uint32_t junk_count;
     uint64_t last_step; /* of the scheduler */
 };

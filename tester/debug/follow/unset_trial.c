@@ -31,7 +31,7 @@ static void fill(struct suspect suspect, const void *address, size_t size)
     }
 
     memset((void *)(uintptr_t)address,
-           number < run.plan.junk_count ? UNSET_BYTE : 0, size);
+           number < run.plan.junk_count ? run.plan.junk : 0, size);
 }
 
 /* The first block that a function ever runs is the one that begins it. */

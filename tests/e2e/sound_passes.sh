@@ -71,6 +71,8 @@ the_timers_are_watched_unless_threads_stall() {
     shows 1 'a leader sends heartbeats' run idle.json --impl raft.c --no-diagnosis
 
     shows 0 "^not checked: Raft's timers" run --crash leader@3s-4s --policy stall --seeds 3
+    shows 0 '^not checked: the timers of a server' run --pause leader@3s-4s
+    shows 0 '^not checked: the timers of a server' run --slow-disk leader:100ms@3s-4s
 }
 
 shrink_reports_the_failure_that_its_file_shows() {
@@ -99,6 +101,14 @@ the_last_command_does_not_repair_a_stuck_follower() {
     shows 0 '^1 passed' run "${restarts[@]}" --snapshots 10 --impl offset.c --require-optional --no-diagnosis
     shows 0 '^not checked: that the followers catch up' \
         run "${restarts[@]}" --snapshots 10 --impl offset.c --time-limit 200 --no-diagnosis
+}
+
+a_file_without_a_demand_says_that_a_follower_may_be_stuck() {
+    write_transfers
+    "$lab" run "${restarts[@]}" --snapshots 10 -o saved.json >/dev/null
+    jq '.steps |= map(select(.do != "demand"))' saved.json >open.json
+
+    shows 0 '^not checked: that the followers catch up.* no demand' run open.json --impl offset.c --no-diagnosis
 }
 
 nor_does_the_last_call_of_a_clerk() {

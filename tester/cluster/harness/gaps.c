@@ -72,8 +72,11 @@ void gaps_put_unchecked(struct text *to, const struct gaps *gaps)
             "that committed commands stay saved, because some were too plain "
             "to look for, or the saved state was too large",
         [UNCHECKED_TIMERS] = "Raft's timers, because the policy stalls threads",
+        [UNCHECKED_HELD_UP] = "the timers of a server that a step held up",
         [UNCHECKED_NO_TIME] = "that the followers catch up by themselves, "
                               "because the time limit is too short",
+        [UNCHECKED_NO_DEMAND] = "that the followers catch up by themselves, "
+                                "because the scenario has no demand",
     };
 
     const char *separator = "";

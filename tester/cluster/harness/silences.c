@@ -263,11 +263,19 @@ static unsigned held_up_by(const struct event *event)
     }
 }
 
+static void excuse(unsigned servers)
+{
+    if (known.is_unasked && (servers & known.voters & ~known.excused)) {
+        gaps_add_unchecked(&known.c->lab->verdict->gaps, UNCHECKED_HELD_UP);
+    }
+    known.excused |= servers;
+}
+
 static void hear(void *context, const struct event *event)
 {
     const struct lab *lab = context;
     if (known.is_unasked && event->kind == EVENT_STEP) {
-        known.excused |= held_up_by(event);
+        excuse(held_up_by(event));
     } else if (known.is_unasked && event->kind == EVENT_STALL) {
         known.excused = ~0U;
         gaps_add_unchecked(&lab->verdict->gaps, UNCHECKED_TIMERS);
@@ -320,7 +328,7 @@ void watch_silences_unasked(struct cluster *c)
 
 void silences_excuse(int server)
 {
-    known.excused |= SERVER(server);
+    excuse(SERVER(server));
 }
 
 void silences_check(struct cluster *c)

@@ -98,9 +98,21 @@ static bool has_time(const struct cluster *c)
     return sim_now() + needed < lab_time_limit(c->lab->test, c->lab->run);
 }
 
+static bool has_laggards_to_check(const struct cluster *c)
+{
+    return has_all_checks(c) && has_one_raft(c) && may_lag(c);
+}
+
+void laggards_leave(const struct cluster *c)
+{
+    if (has_laggards_to_check(c)) {
+        gaps_add_unchecked(&c->lab->verdict->gaps, UNCHECKED_NO_DEMAND);
+    }
+}
+
 void laggards_await(struct cluster *c)
 {
-    if (!has_all_checks(c) || !has_one_raft(c) || !may_lag(c)) {
+    if (!has_laggards_to_check(c)) {
         return;
     }
 

@@ -20,4 +20,8 @@ unsigned laggards_among(const struct cluster *c, unsigned servers,
  * waits nor calls a server. */
 void laggards_await(struct cluster *c);
 
+/* Call it instead if the faults may never end. If a follower lags, a pass then
+ * says that this was not checked. */
+void laggards_leave(const struct cluster *c);
+
 #endif

@@ -168,14 +168,20 @@ static void print_left_out(const struct suite *suite)
     if (unchecked) {
         printf("not checked: %s\n", unchecked);
     }
+    if (suite->spared) {
+        printf("not checked for races, because they take long: %s\n",
+               suite->spared);
+    }
     for (size_t i = 0; i < suite->results.test_count; i++) {
         passes_print_gaps(&suite->results.tests[i], suite->options->verbose);
     }
     if (suite->results.not_run > 0 && !suite->options->fail_fast) {
-        printf("%" PRIu64
-               " runs were skipped, because too many earlier ones hung or "
-               "ran for too long. Fix the first of those failures.\n",
-               suite->results.not_run);
+        printf("%" PRIu64 " runs were skipped, because %s.\n",
+               suite->results.not_run,
+               suite->style->one_failure
+                   ? "an earlier one hung or ran for too long"
+                   : "too many earlier ones hung or ran for too long. Fix the "
+                     "first of those failures");
     }
 }
 
@@ -302,7 +308,7 @@ int cmd_test(const struct options *options)
 }
 
 static const struct option_row option_rows[] = OPT_LIST(
-    OPT_ALSO(suite_options),
+    OPT_ALSO(suite_options), OPT_ALSO(spare_option),
     OPT_FLAG("--explore", explore,
              "experimental: branch wherever a run reaches a new situation"),
     OPT_FLAG("--real", real,

@@ -139,6 +139,12 @@ const struct option_row lines_option[] =
                       "if --impl is a plug-in, explain its failures with these "
                       "sources, or with a build by 'flags --lines'"));
 
+const struct option_row spare_option[] = OPT_LIST(
+    OPT_TEXT("--spare", "RUBRIC", spare,
+             "if this rubric (a .json file, or the name of a lab) gives a test "
+             "only one or two seeds, give it proportionally fewer here, and "
+             "none with --race"));
+
 const struct option_row suite_options[] = OPT_LIST(
     OPT_ALSO(impl_option), OPT_ALSO(lines_option),
     OPT_SEED("the first seed (default 1)"),

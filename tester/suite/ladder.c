@@ -120,14 +120,14 @@ static void add_tests(struct selection *to, const struct selection *tests)
 
 /* A suite passes no context to the functions of its style. */
 static struct step_result found;
-static json_t *found_warnings;
+static const struct ladder *climbed;
 
 static void count_test(struct suite *suite, const struct tally *result)
 {
     (void)suite;
     found.passed += result->passed > 0;
     found.not_applicable += result->passed == 0;
-    warnings_collect(found_warnings, result);
+    warnings_collect(climbed->warnings, result);
 }
 
 static bool has_failed(const struct outcome *outcome)
@@ -146,17 +146,24 @@ static void find_failure(struct suite *suite)
         found.failed = test;
         found.seed = outcome->seed;
     }
+    if (outcome && climbed->show) {
+        climbed->show(suite);
+    }
 }
 
-int ladder_try(const json_t *step, struct selection *tried, json_t *warnings,
-               const struct options *options, struct step_result *result)
+int ladder_try(struct ladder *ladder, const json_t *step,
+               struct step_result *result)
 {
-    static const struct suite_style style = {
+    const struct options *options = ladder->options;
+    const struct suite_style style = {
         .command = "next",
         .replaces = true,
-        .undiagnosed = true,
+        .summarizes = true,
+        .undiagnosed = !ladder->show,
+        .one_failure = true,
+        .names_task = true,
         .nested = true,
-        .unattended = true,
+        .unattended = !ladder->show,
         .test_ended = count_test,
         .all_ended = find_failure,
     };
@@ -164,15 +171,14 @@ int ladder_try(const json_t *step, struct selection *tried, json_t *warnings,
     if (!select_tests(step, &selection)) {
         return STATUS_USAGE;
     }
-    remove_tests(&selection, tried);
-    add_tests(tried, &selection);
+    remove_tests(&selection, &ladder->tried);
+    add_tests(&ladder->tried, &selection);
 
     const char **names = lab_xcalloc(selection.count + 1, sizeof(*names));
     for (size_t i = 0; i < selection.count; i++) {
         names[i] = selection.tests[i]->name;
     }
     struct options quiet = *options;
-    quiet.grade.lab = NULL; /* the names are exact */
     quiet.names = names;
     quiet.name_count = (int)selection.count;
     quiet.fail_fast = true;
@@ -181,7 +187,7 @@ int ladder_try(const json_t *step, struct selection *tried, json_t *warnings,
         quiet.seeds = seeds >= 1 ? (uint64_t)seeds : DEFAULT_SEEDS;
     }
     found = (struct step_result){.passed = 0};
-    found_warnings = warnings;
+    climbed = ladder;
     int status = selection.count ? suite_main(&quiet, &style) : STATUS_PASSED;
     LAB_ASSERT(status != STATUS_FAILED || found.failed);
     *result = found;

@@ -8,6 +8,8 @@
 #include "tester/run/setup/options.h"
 #include "tester/run/setup/selection.h"
 
+struct suite;
+
 /* The steps of --lab, a list that the caller releases with json_decref().
  * NULL: one line says what is wrong. */
 json_t *ladder_read(const struct options *options);
@@ -25,12 +27,20 @@ struct step_result {
     uint64_t seed;                 /* of that run */
 };
 
-/* Run those tests of a step that `tried` lacks, until one fails, and add them
- * to it. The caller begins with an empty selection, and frees its tests. The
- * warnings of runs that pass are added to a list, as by warnings_collect().
- * Prints only errors. Returns the exit status that "test" would, but
- * STATUS_FAILED for an unsafe run, too. Not thread-safe. */
-int ladder_try(const json_t *step, struct selection *tried, json_t *warnings,
-               const struct options *options, struct step_result *result);
+/* What lasts from one step to the next. The caller frees `tried.tests`. */
+struct ladder {
+    const struct options *options;
+    struct selection tried; /* begins empty */
+    json_t *warnings; /* of runs that pass: a list, as by warnings_collect() */
+    /* Gets the suite of a step that has failed. Its failure is diagnosed, and
+     * becomes the last failure. NULL: neither happens. */
+    void (*show)(struct suite *suite);
+};
+
+/* Run those tests of a step that have not been tried, until one fails. Prints
+ * only errors. Returns the exit status that "test" would, but STATUS_FAILED for
+ * an unsafe run, too. Not thread-safe. */
+int ladder_try(struct ladder *ladder, const json_t *step,
+               struct step_result *result);
 
 #endif

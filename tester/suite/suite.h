@@ -56,6 +56,7 @@ struct suite {
     struct new_file report;
     struct recording recording;
     struct progress progress;
+    char *spared;     /* tests that --spare has left out; owned; NULL: none */
     size_t job_count; /* numbered test by test, seed by seed */
     size_t first_job; /* the one that the current runner knows as number 0 */
     uint64_t seed_offset; /* while a run is replaced: added to its first seed */

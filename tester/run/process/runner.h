@@ -81,6 +81,9 @@ struct runner_options {
     /* After a pass, a child may rewind itself and take another job (reuse.h).
      * Then a job may be executed twice, but ends once. Never with a judge. */
     bool reuse;
+    /* No later job is wanted after a livelock. So those jobs wait while one is
+     * being confirmed, and are killed once done() has got it. */
+    bool ends_at_livelock;
     /* If long stalls made a run abandon its test (harness/stalled_body.h), run
      * it again under policy stall. Only that run reaches done(), whose job then
      * has that policy. A tape that cannot be rewound rules this out. */

@@ -26,6 +26,7 @@ struct slot {
     bool idle;       /* it waits for one */
     bool repeats;    /* the job waits for a child that is not reused */
     bool repeated;   /* and now has one */
+    bool has_looped; /* it is repeated for a livelock (ends_at_livelock) */
     bool shortened;  /* the job waits to start again with short stalls */
     int wait_status; /* when it has ended */
     int64_t started_ns;
@@ -65,6 +66,18 @@ void slot_drain(struct slot *slot, bool show);
 
 /* The child has been waited for: drain, and close its descriptors. */
 void slot_vacate(struct slot *slot, bool show);
+
+/* Kill the child and its group, if there is one, and wait for them.
+ * Async-signal-safe. */
+void slot_kill(const struct slot *slot);
+
+/* End a child, if there is one, whose verdict nobody needs. */
+void slot_dismiss(struct slot *slot);
+
+bool slot_has_partner_running(const struct slot *slot);
+
+/* Is its run or the judge of that run still going on? */
+bool slot_is_busy(const struct slot *slot);
 
 /* Store the end of the output in a verdict, as clean text. */
 void slot_give_output(const struct slot *slot, struct verdict *verdict);

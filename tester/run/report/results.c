@@ -390,6 +390,15 @@ uint64_t results_ended(const struct results *results)
            results->not_judged;
 }
 
+uint64_t results_asked(const struct results *results)
+{
+    uint64_t asked = 0;
+    for (size_t i = 0; i < results->test_count; i++) {
+        asked += results->tests[i].seeds;
+    }
+    return asked;
+}
+
 /* ---- Giving up -----------------------------------------------------------*/
 
 /* Forget how a run ended: the reverse of results_add(). */

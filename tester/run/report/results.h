@@ -140,6 +140,9 @@ bool result_is_complete(const struct tally *result);
 /* The same of all tests. */
 uint64_t results_ended(const struct results *results);
 
+/* How many runs were asked for. */
+uint64_t results_asked(const struct results *results);
+
 /* The code that those runs have exercised. */
 struct code_ran results_code(const struct results *results);
 

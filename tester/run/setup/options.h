@@ -58,6 +58,7 @@ struct options {
     bool seed_given, seeds_given;
     uint64_t seed;
     uint64_t seeds;
+    const char *spare; /* a lab or a rubric: suite/sparing.h; NULL: none */
     int parallel;
     /* Ask policy_of_run() for the policy. To flags and build, `race` means
      * compiling for the detector; to lincheck, the time limit is real. */

@@ -36,6 +36,11 @@ size_t clean_bytes(char *bytes, size_t size, bool colours)
     size_t to = 0;
     for (size_t from = 0; from < size;) {
         const char *at = bytes + from;
+        if ((*at >= ' ' && *at <= '~') || *at == '\n') { /* nearly all are */
+            bytes[to++] = bytes[from++];
+            continue;
+        }
+
         bool cut;
         size_t coloured = colour(at, size - from, &cut);
         size_t length = utf8_character((const unsigned char *)at, size - from);

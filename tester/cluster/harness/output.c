@@ -49,6 +49,39 @@ static void write_all(int fd, const char *text, size_t size)
     }
 }
 
+/* ---- Lines that nobody watches -------------------------------------------*/
+
+static struct held_output *held;
+
+void output_hold(struct held_output *shared)
+{
+    held = shared;
+}
+
+/* Both descriptors of a runner's child lead to the same pipe. */
+static void write_held(void)
+{
+    if (held) {
+        write_all(STDOUT_FILENO, held->text, held_output_size(held));
+        held->size = 0;
+    }
+}
+
+static void write_or_hold(int fd, const char *text, size_t size)
+{
+    if (held && size > sizeof(held->text) - held_output_size(held)) {
+        write_held();
+    }
+    if (!held || size > sizeof(held->text)) {
+        write_all(fd, text, size);
+        return;
+    }
+
+    size_t at = held_output_size(held);
+    memcpy(held->text + at, text, size);
+    held->size = at + size;
+}
+
 /* ---- Log lines -----------------------------------------------------------*/
 
 /* Written together, for there may be 100,000 of them. But whatever ends this
@@ -65,7 +98,9 @@ static void flush_log(void)
 {
     size_t used = pending.used;
     pending.used = 0;
-    write_all(STDOUT_FILENO, pending.text, used);
+    if (used > 0) {
+        write_or_hold(STDOUT_FILENO, pending.text, used);
+    }
 }
 
 void output_log(const char *text, size_t size)
@@ -84,37 +119,70 @@ void output_log(const char *text, size_t size)
 
 /* ---- Lines of the code under test ----------------------------------------*/
 
+/* Returns the end of the number, which is padded to this width. */
+static char *put_number(char *to, uint64_t number, int width, char pad)
+{
+    char digits[20];
+    int count = 0;
+    do {
+        digits[count++] = (char)('0' + number % 10);
+        number /= 10;
+    } while (number > 0);
+
+    for (; width > count; width--) {
+        *to++ = pad;
+    }
+    while (count > 0) {
+        *to++ = digits[--count];
+    }
+    return to;
+}
+
+/* With snprintf(), the stamp would cost more than the line itself. */
+static char *put_stamp(char *to, const struct line *line)
+{
+    uint64_t us = (uint64_t)(line->begun / SIM_US);
+    to = put_number(stpcpy(to, "["), us / 1000000, 3, ' ');
+    to = put_number(stpcpy(to, "."), us % 1000000, 6, '0');
+    if (line->server < 0) {
+        return stpcpy(to, "] tester: ");
+    }
+
+    to = put_number(stpcpy(to, "] server"), (uint64_t)line->server, 1, ' ');
+    return stpcpy(to, ": ");
+}
+
 /* Write stamp and line with one call, and after the log so far. */
 static void line_end(struct line *line)
 {
     char text[STAMP_BYTES + LINE_BYTES + 1];
-    char name[24] = "tester";
-    if (line->server >= 0) {
-        snprintf(name, sizeof(name), "server%d", line->server);
-    }
     LAB_ASSERT(line->used <= LINE_BYTES);
-    int stamp =
-        snprintf(text, STAMP_BYTES,
-                 "[%3u.%06u] %s: ", (unsigned)(line->begun / SIM_SECOND),
-                 (unsigned)(line->begun % SIM_SECOND / SIM_US), name);
-    memcpy(text + stamp, line->text, line->used);
-    text[(size_t)stamp + line->used] = '\n';
+    char *end = mempcpy(put_stamp(text, line), line->text, line->used);
+    *end++ = '\n';
+    size_t size = (size_t)(end - text);
+
     flush_log();
-    write_all(line->fd, text, (size_t)stamp + line->used + 1);
-    output.of_tester += line->server < 0 ? (size_t)stamp + line->used + 1 : 0;
+    write_or_hold(line->fd, text, size);
+    output.of_tester += line->server < 0 ? size : 0;
     line->used = 0;
 }
 
 static void line_add(struct line *line, const char *from, size_t size)
 {
-    for (size_t i = 0; i < size; i++) {
+    for (const char *end = from + size; from < end;) {
+        size_t left = (size_t)(end - from), room = LINE_BYTES - line->used;
+        size_t part = left < room ? left : room;
+        const char *newline = memchr(from, '\n', part);
+        part = newline ? (size_t)(newline - from) : part;
+
         if (line->used == 0) {
             line->begun = sim_now();
         }
-        if (from[i] != '\n') {
-            line->text[line->used++] = from[i];
-        }
-        if (from[i] == '\n' || line->used == LINE_BYTES) {
+        memcpy(line->text + line->used, from, part);
+        line->used += part;
+        from += part + (newline != NULL);
+
+        if (newline || line->used == LINE_BYTES) {
             line_end(line);
         }
     }
@@ -127,6 +195,7 @@ static ssize_t take(void *cookie, const char *from, size_t size)
     int former_errno = errno;
     if (!sim_active() || sim_is_real() || !output.lines ||
         server >= output.count) {
+        write_held();
         write_all(fd, from, size);
     } else {
         int stream = fd == STDERR_FILENO;
@@ -179,6 +248,7 @@ void output_flush(int server)
 size_t output_end(void)
 {
     output_flush(-1);
+    write_held();
     stdout = output.former_out;
     stderr = output.former_err;
     free(output.lines);

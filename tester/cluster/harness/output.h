@@ -11,6 +11,24 @@
 
 #include <stddef.h>
 
+/* Lines that have not been written yet. In shared memory, they reach the runner
+ * however the run ends. The code under test can overwrite them. */
+struct held_output {
+    size_t size;
+    char text[16384];
+};
+
+/* 0 if the size has been overwritten with an impossible one. */
+static inline size_t held_output_size(const struct held_output *held)
+{
+    size_t size = *(const volatile size_t *)&held->size;
+    return size <= sizeof(held->text) ? size : 0;
+}
+
+/* Nobody is watching, so collect the lines there and write many at once. It is
+ * borrowed until the next call. NULL, as at first: write each line at once. */
+void output_hold(struct held_output *held);
+
 /* Begin to stamp the output of servers 0 to count - 1 and of the tester. */
 void output_begin(int count);
 

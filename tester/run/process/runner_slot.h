@@ -64,6 +64,9 @@ bool slot_read_output(struct slot *slot, bool show);
 /* The job has ended: take the rest of its output. */
 void slot_drain(struct slot *slot, bool show);
 
+/* The child has ended: drain, and take the lines that it was holding. */
+void slot_take_last_output(struct slot *slot, bool show);
+
 /* The child has been waited for: drain, and close its descriptors. */
 void slot_vacate(struct slot *slot, bool show);
 

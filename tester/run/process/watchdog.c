@@ -251,6 +251,7 @@ struct slot *watchdog_interrupt_first(struct slot *slots, size_t count)
         if (waitid(P_PID, (id_t)first->pid, &info,
                    WEXITED | WNOHANG | WNOWAIT) == 0 &&
             info.si_pid != 0) {
+            slot_take_last_output(first, false);
             return first;
         }
         usleep(LOOK_US);

@@ -71,6 +71,7 @@ echo "$(date -u +%F), $(nproc) cores of$(sed -n '/^model name/{s/.*://p;q}' /pro
     "load $(cut -d ' ' -f 1 /proc/loadavg)"
 case $part in
 grade | rubrics) exec tools/bench_grade.py "$part" "build/bench-$part.json" ;;
+waits) exec python3 -B tools/bench_waits.py build/bench-waits.json ;;
 play) exec tools/bench_play.py build/bench-play.json ;;
 embed) exec tools/bench_embed.py build/bench-embed.json ;;
 esac

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""make bench-cluster: puts to raftlab's cluster and to a three-node etcd, in turns.
+"""make bench-cluster: puts and gets on raftlab's cluster and on a three-node etcd, in turns.
 
 Usage: tools/bench_cluster.py [ROUNDS]       in the root; see docs/benchmarks.md
 
@@ -23,13 +23,14 @@ from typing import Callable, NamedTuple
 
 VALUE = "v" * 16
 SLOW_SYNC_MS = 8
+VERBS = ("put", "get")  # in this order, so that the gets find the value
 
 
 class Store(NamedTuple):
     name: str
     pids: list[int]
-    put: Callable[[int, int], tuple[float, float]]  # clients, puts -> puts/s, median ms
-    loads: dict[int, int]  # clients -> puts
+    call: Callable[[str, int, int], tuple[float, float]]  # verb, clients, calls -> calls/s, median ms
+    loads: dict[int, int]  # clients -> calls
 
 
 def run(*command: object, cwd: Path = Path(".")) -> str:
@@ -59,13 +60,13 @@ def start_raftlab(stack: contextlib.ExitStack, folder: Path, name: str, raft: st
     wait_for(name, (folder / "socket").exists)
     run("redis-cli", "-s", "socket", "ping", cwd=folder)
 
-    def put(clients: int, count: int) -> tuple[float, float]:
-        output = run("redis-benchmark", "-s", "socket", "--csv", "-c", clients, "-n", count,
-                     "SET", "key", VALUE, cwd=folder)
+    def call(verb: str, clients: int, count: int) -> tuple[float, float]:
+        words = ["SET", "key", VALUE] if verb == "put" else ["GET", "key"]
+        output = run("redis-benchmark", "-s", "socket", "--csv", "-c", clients, "-n", count, *words, cwd=folder)
         row = next(csv.DictReader(output.splitlines()[-2:]))
         return float(row["rps"]), float(row["p50_latency_ms"])
 
-    return Store(name, [int(child) for child in run("pgrep", "-P", pid).split()], put, loads)
+    return Store(name, [int(child) for child in run("pgrep", "-P", pid).split()], call, loads)
 
 
 def find_etcd() -> str:
@@ -98,28 +99,31 @@ def start_etcd(stack: contextlib.ExitStack, folder: Path, loads: dict[int, int])
                           f"--listen-client-urls={urls[i]}", f"--advertise-client-urls={urls[i]}",
                           f"--listen-peer-urls={urls[3 + i]}", f"--initial-advertise-peer-urls={urls[3 + i]}"])
             for i in range(3)]
-    request = b"\x0a\x03key\x12\x10" + VALUE.encode()  # a PutRequest of etcd's rpc.proto
-    (folder / "request").write_bytes(b"\0" + len(request).to_bytes(4, "big") + request)
+    # A PutRequest and a RangeRequest of etcd's rpc.proto. The latter is linearizable by default.
+    requests = {"put": ("Put", b"\x0a\x03key\x12\x10" + VALUE.encode()), "get": ("Range", b"\x0a\x03key")}
 
     def leaders() -> list[str]:
         return [url for url in urls[:3] if metric(url, "etcd_server_is_leader")]
 
-    def put(clients: int, count: int) -> tuple[float, float]:
+    def call(verb: str, clients: int, count: int) -> tuple[float, float]:
         wait_for("etcd", leaders)
         leader, log = leaders()[0], folder / "latencies"
         log.unlink(missing_ok=True)
-        before = metric(leader, "etcd_mvcc_put_total")
+        method, request = requests[verb]
+        (folder / "request").write_bytes(b"\0" + len(request).to_bytes(4, "big") + request)
+        answered = rf'grpc_server_handled_total{{grpc_code="OK",grpc_method="{method}",\S+'
+        before = metric(leader, answered)
         run("h2load", "-c", clients, "-n", count, "-d", folder / "request", "--log-file", log,
-            "-H", "content-type: application/grpc", "-H", "te: trailers", f"{leader}/etcdserverpb.KV/Put")
+            "-H", "content-type: application/grpc", "-H", "te: trailers", f"{leader}/etcdserverpb.KV/{method}")
         # An error of gRPC has the status 200, too.
-        if metric(leader, "etcd_mvcc_put_total") - before != count:
-            sys.exit("etcd has not executed every put")
+        if metric(leader, answered) - before != count:
+            sys.exit(f"etcd has not answered every {verb}")
         calls = [(int(row[0]), int(row[2])) for row in map(str.split, log.read_text().splitlines())]
         took_us = max(began + took for began, took in calls) - min(began for began, _ in calls)
         return count * 1e6 / took_us, statistics.median(took for _, took in calls) / 1000
 
     wait_for("etcd", leaders)
-    return Store("etcd " + run(etcd, "--version").split()[2], pids, put, loads)
+    return Store("etcd " + run(etcd, "--version").split()[2], pids, call, loads)
 
 
 def cpu_us(store: Store) -> float:
@@ -127,17 +131,17 @@ def cpu_us(store: Store) -> float:
     return sum(int(row[11]) + int(row[12]) for row in fields) * 1e6 / os.sysconf("SC_CLK_TCK")
 
 
-def measure(stores: list[Store], rounds: int) -> None:
+def measure(stores: list[Store], verb: str, rounds: int) -> None:
     """The first store is the measure for those with the same load."""
     results: dict[tuple[str, int], list[tuple[float, float, float]]] = {}
     for _ in range(rounds):
         for clients in sorted({clients for store in stores for clients in store.loads}):
             for store in (store for store in stores if clients in store.loads):
                 before, count = cpu_us(store), store.loads[clients]
-                rate, median_ms = store.put(clients, count)
+                rate, median_ms = store.call(verb, clients, count)
                 results.setdefault((store.name, clients), []).append(
                     (rate, median_ms, (cpu_us(store) - before) / count))
-    print(f"{'':30} clients   puts/s  median ms  CPU µs/put  puts/s against etcd in each round")
+    print(f"{'':30} clients   {verb}s/s  median ms  CPU µs/{verb}  {verb}s/s against etcd in each round")
     for store in stores:
         for clients in store.loads:
             rows = results[store.name, clients]
@@ -153,13 +157,15 @@ def main() -> None:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(dir="build"))).resolve()
         run("cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", folder / "slow.so", "tests/e2e/watched_disk.c")
         loads = {1: 500, 32: 6400}
-        measure([
+        stores = [
             start_etcd(stack, folder, loads),
             start_raftlab(stack, folder / "core", "raftcore, queued writes", "raftcore-queued", loads),
             start_raftlab(stack, folder / "plain", "reference", "raft", {1: 500, 8: 2000, 32: 2000, 64: 2000}),
             start_raftlab(stack, folder / "slow", f"reference, syncs {SLOW_SYNC_MS} ms slower", "raft", {16: 320, 64: 640},
                           LD_PRELOAD=str(folder / "slow.so"), DISK_SYNC_MS=str(SLOW_SYNC_MS)),
-        ], int(sys.argv[1]) if len(sys.argv) > 1 else 3)
+        ]
+        for verb in VERBS:
+            measure(stores, verb, int(sys.argv[1]) if len(sys.argv) > 1 else 3)
 
 
 if __name__ == "__main__":

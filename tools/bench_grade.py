@@ -26,7 +26,7 @@ ROOT = Path(__file__).resolve().parent.parent
 NEW = ROOT / "build/optimized/raftlab"
 COMPACT = ROOT / "tests/plugins/compact/raft.c"
 OBJECTS = ROOT / "tests/zoo/objects/raft.cpp"
-RELEASES = {"0.1": "a869873", "0.2": "153b48f"}
+RELEASES = {"0.1": "a869873", "0.2": "153b48f", "0.9": "7d8e9b0"}
 CORE = max(os.sched_getaffinity(0))
 
 
@@ -296,4 +296,5 @@ def main() -> None:
     path.write_text(json.dumps(figures, indent=1, sort_keys=True) + "\n")
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -51,10 +51,15 @@ json_t *ladder_read(const struct options *options)
     return steps;
 }
 
-int ladder_line(const json_t *step, const char *text)
+int ladder_line(const json_t *steps, size_t index, const char *text)
 {
+    const json_t *step = json_array_get(steps, index);
     const char *section = member_text(step, "section");
     const char *phrase = member_text(step, "at");
+    char numbered[32];
+    snprintf(numbered, sizeof(numbered), "**Task %zu:", index + 1);
+    phrase = phrase[0] != '\0' ? phrase : numbered;
+
     int heading = 0;
     for (int number = 1; *text != '\0'; number++) {
         size_t length = strcspn(text, "\r\n");

@@ -14,10 +14,18 @@ struct suite;
  * NULL: one line says what is wrong. */
 json_t *ladder_read(const struct options *options);
 
-/* The number of the line at which a lab text explains a step: the line of its
- * section that has its phrase, or else the heading. 0: there is no such
- * heading, as in a text that a course has rewritten. */
-int ladder_line(const json_t *step, const char *text);
+/* A handout keeps the place of a step whose tests it lacks, so that the others
+ * have the numbers of the text. */
+static inline bool ladder_is_withheld(const json_t *step)
+{
+    return json_object_size(step) == 0;
+}
+
+/* The number of the line at which a lab text explains the step with this index:
+ * the line of its section that has its phrase, which is "**Task N:" by default,
+ * or else the heading. 0: there is no such heading, as in a text that a course
+ * has rewritten. */
+int ladder_line(const json_t *steps, size_t index, const char *text);
 
 /* What the runs of one step have shown. Tests are static, and NULL if there is
  * no such test. */

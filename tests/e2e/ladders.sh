@@ -20,15 +20,10 @@ describe() { jq -r "$1" "$folder/lab.json"; }
 rows() { grep -h "^$name " tests/stages/gaps.txt course/labs/*/mutants/gaps.txt; }
 is_built_in() { [ "$(describe 'has("built_in")')" = true ]; }
 
-# Each step's heading and phrase exist, and a text that numbers its steps agrees with the ladder.
+# The text has the tasks of the ladder, with their numbers and under their headings, and then the grade.
 follows_text() {
-    local section phrase numbered
-    while IFS=$'\t' read -r section phrase; do
-        awk -v heading="## $section" '/^## / { inside = $0 == heading } inside' "$folder/README.md" |
-            grep -F -- "$phrase" || { echo "'$section' lacks '$phrase'" && return 1; }
-    done < <(describe '.steps[] | [.section, .at // .section] | @tsv')
-    numbered=$(grep -oE '^\*\*Task [0-9]+:' "$folder/README.md") || return 0
-    diff <(describe '.steps[].at') - <<<"$numbered" && diff <(seq -f '**Task %g:' "$count") - <<<"$numbered"
+    diff <(describe '[.steps[].section, "How it is graded"] | to_entries[] | "**Task \(.key + 1): ## \(.value)"') \
+        <(awk '/^## / { heading = $0 } /^\*\*Task [0-9]+:/ { print $1, $2, heading }' "$folder/README.md")
 }
 
 # write_draft <stage>: with the finished labs that it needs. The tester supplies the Raft.

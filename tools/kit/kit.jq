@@ -50,14 +50,15 @@ def last_deadline_only: last_deadline as $last | map_rows(if .deadline < $last t
 def practice: del(.files, .late_days, .grace_minutes) | map_rows(del(.deadline, .late_penalty, .feedback));
 
 # What a program needs of a lab's description, with only the steps that name some of these
-# words. A section of the text is left out if none of its graded tests remains.
+# words. A section of the text is left out if none of its graded tests remains. An empty object
+# takes the place of each other step, so that the tasks keep the numbers of the text.
 def public_description($words):
     {name, place, hashes} + (if .built_in then {parts, needs, skeleton, built_in} else {} end)
     + (if .steps then {steps: (.steps
-        | map({name, section, at, seeds, tests: [.tests[] | select(among($words))]} | select(.tests != []))
+        | map({name, section, at, seeds, tests: [.tests[] | select(among($words))]})
         | map(select(any(.tests[]; startswith("TestStep") | not)).section) as $open
-        | map(select(.section | among($open))))} else {} end)
-    | del(.. | nulls) | del(.steps | select(. == []));
+        | map(if .tests != [] and (.section | among($open)) then . else {} end))} else {} end)
+    | del(.. | nulls) | del(.steps | select(. // [] | all(. == {})));
 
 # ---- The report of a grade ----
 

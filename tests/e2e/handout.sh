@@ -82,6 +82,9 @@ cat >"$scratch/staff/raft.json" <<'T'
 T
 expect 0 '^raft: 5 of 8 tests' handout RUBRICS="$scratch/staff" LABS='0-warmup raft kvsrv1 lock pb'
 expect 2 '^Task 1 of ' student pb next
+expect 2 '^  not run  19  a server saves before it replies$' student raft next LIST=1
+has '^Task 1 of 25: '
+has_no 'accepts a command|^2B'
 holds 'no link in it is broken' tools/site/links.py "$kit"
 refuses 'is no empty folder'
 
@@ -97,6 +100,7 @@ expect 0 '^  why ' "$kit/raftlab/raftlab" help
 fact "the help leaves out the staff's commands" $?
 ! needs clangd ||
     expect 0 'completed, 0 errors' clangd --check="$kit/lock/lock.c" --check-lines=1
+holds 'a test comes with all of its headers' cc -fsyntax-only -w -D_GNU_SOURCE -I"$kit/raftlab" "$kit/raftlab/tester/labs/lock.c"
 
 KIT=$kit THOROUGH='' tally tests/e2e/stages.sh lock
 

@@ -9,7 +9,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 unset MAKEFLAGS MAKELEVEL
-mine="$scratch/my raft"
+root=$PWD mine="$scratch/my raft"
 "$lab" new "$mine" >/dev/null
 "$lab" new "$scratch/other" >/dev/null
 tests/stages/cut.sh raft 2B -DNO_LAB_STATE >"$scratch/2B.c"
@@ -30,7 +30,7 @@ has_no 'printed|safety rule was broken'
 expect 0 '^not shrunk: .*the whole run' picture
 has_no 'agree'
 
-if needs gdb 'make debug' 7; then
+if needs gdb 'make debug' 10; then
     expect 0 '^None of your code was running' typed continue 'print rf->me' variables servers \
         'fiber 3' 'fiber 5' 'print $raft(2)->me' continue
     has '\$1 = 0$'
@@ -39,6 +39,11 @@ if needs gdb 'make debug' 7; then
     has '\$2 = 2$'
     has '^fail, hash '
     has_no 'Python|__lock'
+
+    cp "$root/course/labs/raft/raft.c" .
+    expect 2 . student 2A
+    expect 0 '^    next_index = \{\[0\] = 0, \[1\] = 0, \[2\] = 0\}$' typed backtrace variables
+    has '^\(gdb\) #[0-9]+ +ticker .* at raft\.c:'
 fi
 
 # ---- make race covers the lab ----

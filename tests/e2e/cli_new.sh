@@ -89,7 +89,7 @@ expect 1 '^again: ' "$home/build/plain/raftlab" search --depth 3 -o "$folder/fou
 cp "$out" "$scratch/said"
 expect 1 '^0 passed, 1 failed' pasted again
 touch "$home/build/plain/raftlab"
-expect 0 ' -o raft.so$' there raft.so
+expect 0 ' -c raft.c$' there raft.so
 expect 0 '^E103' there explain CODE=E103 RAFTLAB="env $lab"
 
 prints 0 ' -fstack-protector-strong ' flags

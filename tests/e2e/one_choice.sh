@@ -80,10 +80,12 @@ holds 'an empty raft.c costs no points' \
 cp -R fresh unclear && cp "$whole" unclear/a.c && { cat "$whole" && echo 'int more;'; } >unclear/b.c
 expect 2 "'a.c' and 'b.c'" at unclear
 holds 'which does not keep make from checking the machine' at unclear doctor
-expect 0 '^cc a.c -o ' at unclear FILES=a.c
+expect 0 '^cc -c a.c$' at unclear FILES=a.c
+has_no 'cc -c b.c'
 expect 2 'typo.c: No such file' at unclear RAFT=typo
 sed -i '1i FILES = b.c' unclear/Makefile
-expect 0 '^cc kvraft.c \.\./b.c -o ' at unclear/kvraft
+expect 0 '^cc -c \.\./b.c$' at unclear/kvraft
+has_no 'cc -c \.\./a.c'
 
 # ---- Links, and C++ ----
 

@@ -1,10 +1,10 @@
 /* record_print.c - records as one line of JSON.
  * Layer: base. No state. */
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "base/digits.h"
 #include "base/record_layout.h"
 #include "base/text.h"
 
@@ -17,7 +17,7 @@ struct line {
 };
 
 /* Append characters. The room doubles, so that n of them cost O(n). */
-static void add(struct line *line, const char *text, size_t size)
+static inline void add(struct line *line, const char *text, size_t size)
 {
     LAB_ASSERT(line->size <= line->capacity);
     if (line->size + size + 1 > line->capacity) {
@@ -29,36 +29,47 @@ static void add(struct line *line, const char *text, size_t size)
     line->text[line->size] = '\0';
 }
 
-static void add_text(struct line *line, const char *text)
+static inline void add_text(struct line *line, const char *text)
 {
     add(line, text, strlen(text));
 }
 
+static void add_number(struct line *line, bool is_negative, uint64_t size)
+{
+    char text[DIGITS_MAX + sizeof("\"-\"")], *end = text;
+    if (size > EXACT_MAX) {
+        *end++ = '"';
+    }
+    if (is_negative) {
+        *end++ = '-';
+    }
+    end = digits_put(end, size, 1, '0');
+    if (size > EXACT_MAX) {
+        *end++ = '"';
+    }
+    add(line, text, (size_t)(end - text));
+}
+
 static void add_u64(struct line *line, uint64_t value)
 {
-    char text[32];
-    const char *quote = value > EXACT_MAX ? "\"" : "";
-    snprintf(text, sizeof(text), "%s%" PRIu64 "%s", quote, value, quote);
-    add_text(line, text);
+    add_number(line, false, value);
 }
 
 static void add_i64(struct line *line, int64_t value)
 {
-    char text[32];
     /* The absolute value, which INT64_MIN has only as an unsigned number. */
     uint64_t size = value < 0 ? 0 - (uint64_t)value : (uint64_t)value;
-    const char *quote = size > EXACT_MAX ? "\"" : "";
-    snprintf(text, sizeof(text), "%s%" PRId64 "%s", quote, value, quote);
-    add_text(line, text);
+    add_number(line, value < 0, size);
 }
 
 static void add_hex(struct line *line, struct bytes content)
 {
+    static const char digits[] = "0123456789abcdef";
     add_text(line, "\"0x");
     for (size_t i = 0; i < content.size; i++) {
-        char text[3];
-        snprintf(text, sizeof(text), "%02x", content.data[i]);
-        add(line, text, 2);
+        char pair[] = {digits[content.data[i] >> 4],
+                       digits[content.data[i] & 15]};
+        add(line, pair, sizeof(pair));
     }
     add_text(line, "\"");
 }

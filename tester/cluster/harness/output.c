@@ -14,6 +14,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "base/digits.h"
 #include "sim/sim.h"
 
 enum { LINE_BYTES = 1024, STAMP_BYTES = 64 };
@@ -119,36 +120,17 @@ void output_log(const char *text, size_t size)
 
 /* ---- Lines of the code under test ----------------------------------------*/
 
-/* Returns the end of the number, which is padded to this width. */
-static char *put_number(char *to, uint64_t number, int width, char pad)
-{
-    char digits[20];
-    int count = 0;
-    do {
-        digits[count++] = (char)('0' + number % 10);
-        number /= 10;
-    } while (number > 0);
-
-    for (; width > count; width--) {
-        *to++ = pad;
-    }
-    while (count > 0) {
-        *to++ = digits[--count];
-    }
-    return to;
-}
-
 /* With snprintf(), the stamp would cost more than the line itself. */
 static char *put_stamp(char *to, const struct line *line)
 {
     uint64_t us = (uint64_t)(line->begun / SIM_US);
-    to = put_number(stpcpy(to, "["), us / 1000000, 3, ' ');
-    to = put_number(stpcpy(to, "."), us % 1000000, 6, '0');
+    to = digits_put(stpcpy(to, "["), us / 1000000, 3, ' ');
+    to = digits_put(stpcpy(to, "."), us % 1000000, 6, '0');
     if (line->server < 0) {
         return stpcpy(to, "] tester: ");
     }
 
-    to = put_number(stpcpy(to, "] server"), (uint64_t)line->server, 1, ' ');
+    to = digits_put(stpcpy(to, "] server"), (uint64_t)line->server, 1, ' ');
     return stpcpy(to, ": ");
 }
 

@@ -54,7 +54,8 @@ def new_folder(program: Path, sources: dict[str, str], lab: str = "raft") -> Pat
     for name, text in sources.items():
         (folder / name).write_text(text)
 
-    output("make", "-sC", folder, "gradable", "build/lines.so")
+    plugins = ["raft.so", "raft-race.so"] if lab == "raft" else ["build/lab.so"]
+    output("make", "-sC", folder, *plugins, "build/lines.so")
     return folder
 
 

@@ -12,14 +12,15 @@
 #include "tester/debug/shrink/shrunk_files.h"
 #include "tester/debug/view/picture.h"
 #include "tester/run/report/print_replay.h"
+#include "tester/run/setup/last_failure.h"
 #include "tester/run/setup/policy.h"
 #include "tester/util/new_file.h"
 
 #define USUAL_STEM "found"
 
-/* Play the file that was written, so that the page names its lines. */
-static void draw(const struct searching *search, const char *path,
-                 const char *again)
+/* Remember and draw the file that was written, so that both name its lines. */
+static void keep(const struct searching *search, const struct outcome *failed,
+                 const char *path, const char *again)
 {
     char page[PATH_MAX], error[SCENARIO_ERROR_BYTES];
     struct scenario scenario;
@@ -29,7 +30,16 @@ static void draw(const struct searching *search, const char *path,
     }
     struct runner_job job = {.test = scenario_test(path, path, &scenario),
                              .run = search->run};
-    job.run.seed = search->finding.seed;
+    job.run.seed = failed->seed;
+
+    struct options repeating = options_to_repeat(search->options, failed);
+    last_failure_save(&repeating, job.test, failed->seed, "",
+                      failed->failure->broken->code);
+
+    /* With fewer seeds, each run takes long. */
+    if (search->finding.seeds < CONFIRM_SEEDS) {
+        return;
+    }
     picture_path(path, ".json", page);
     if (picture_take(job, search->impl_path, again, search->options, page)) {
         printf("picture: %s\n", page);
@@ -38,13 +48,15 @@ static void draw(const struct searching *search, const char *path,
     }
 }
 
-static int report(const struct searching *search, struct new_file *file,
+static int report(struct searching *search, struct new_file *file,
                   const char *path, int status)
 {
     const struct options *options = search->options;
+    const struct outcome *failed =
+        status == STATUS_FAILED ? searching_diagnose(search) : NULL;
     searching_print(search);
     code_ran_print(options, &search->code);
-    if (search->finding.failed == 0) {
+    if (!failed || search->finding.failed == 0) {
         return code_ran_left_out(&search->code) ? STATUS_NOT_APPLICABLE
                                                 : status;
     }
@@ -61,9 +73,8 @@ static int report(const struct searching *search, struct new_file *file,
     LAB_ASSERT(to);
     print_command(options, "run", path, NULL, to);
     fclose(to);
-    /* With fewer seeds, each run takes long. */
-    if (is_regular && search->finding.seeds == CONFIRM_SEEDS) {
-        draw(search, path, again);
+    if (is_regular) {
+        keep(search, failed, path, again);
     }
     printf("again: %s\n", again);
     return STATUS_FAILED;
@@ -149,6 +160,8 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_SEED("the seed of the cluster (default 1)"),
     OPT_CUSTOM("--policy", "POLICY", store_policy,
                "random (the default), fifo or pct"),
+    OPT_FLAG("--no-diagnosis", no_diagnosis,
+             "do not repeat the finding to diagnose it (docs/diagnosis.md)"),
     OPT_ALSO(state_option), OPT_ALSO(jobs_option), OPT_ALSO(color_option));
 
 const struct command command_search = {

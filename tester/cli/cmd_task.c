@@ -40,13 +40,13 @@ static void send(json_t *result, struct capping_runs capping)
     json_decref(result);
 }
 
-static json_t *failure_json(const struct outcome *outcome,
-                            const struct rule *rule)
+static json_t *failure_json(const struct outcome *outcome)
 {
+    const struct rule *rule = outcome->failure->broken;
     struct run_settings settings =
         options_to_repeat(task_options, outcome).settings;
     unsigned ignored_traits = settings.ignored_traits;
-    return json_pack(
+    json_t *failure = json_pack(
         "{s:o*, s:s, s:s, s:s, s:s, s:s, s:o, s:o*, s:o}", "ignored_traits",
         ignored_traits ? json_integer(ignored_traits) : NULL, "verdict",
         verdict_text(outcome->kind), "code", rule->code, "rule", rule->name,
@@ -55,13 +55,7 @@ static json_t *failure_json(const struct outcome *outcome,
         outcome->costly ? NULL /* it ended at a random place */
                         : json_sprintf("%016" PRIx64, outcome->hash),
         "settings", settings_json(settings));
-}
 
-static json_t *run_json(const struct tally *tally,
-                        const struct outcome *outcome)
-{
-    json_t *failure = failure_json(outcome, outcome->failure->broken);
-    member_set_text(failure, "test", tally->test->name);
     member_set_text(failure, "cause", outcome->failure->cause);
     member_set_text(failure, "what", outcome->failure->what);
     json_t *diagnosis = findings_json(outcome->failure->findings);
@@ -69,6 +63,14 @@ static json_t *run_json(const struct tally *tally,
         json_object_set_new(failure, "diagnosis", diagnosis);
     }
     member_set_number(failure, "steps", (double)(uint32_t)outcome->steps);
+    return failure;
+}
+
+static json_t *run_json(const struct tally *tally,
+                        const struct outcome *outcome)
+{
+    json_t *failure = failure_json(outcome);
+    member_set_text(failure, "test", tally->test->name);
     return failure;
 }
 
@@ -237,7 +239,7 @@ static int task_races(const struct options *options)
     return run_tests(options, true);
 }
 
-static void send_search(const struct searching *search, int status)
+static void send_search(struct searching *search, int status)
 {
     struct capping_runs capping = {0, 0};
     json_t *result = searching_json(search);
@@ -253,20 +255,10 @@ static void send_search(const struct searching *search, int status)
         searching_print(search);
         putchar('\0');
     } else {
-        const struct verdict *verdict =
-            found ? &search->finding.verdict : &search->verdict;
-        struct outcome outcome = {
-            .seed = found ? search->finding.seed : search->run.seed,
-            .policy = search->run.settings.policy,
-            .kind = verdict->kind,
-            .hash = verdict->run.hash,
-            .costly = verdict_is_costly(verdict->kind),
-        };
-        json_t *failure =
-            failure_json(&outcome, rule_of(verdict->kind, verdict->rule));
+        const struct outcome *outcome = searching_diagnose(search);
+        json_t *failure = failure_json(outcome);
         const char *class =
-            classify(&capping, verdict->kind, verdict->rule, false);
-        member_set_text(failure, "what", verdict->what);
+            classify(&capping, outcome->kind, outcome->failure->rule, false);
         json_object_set_new(result, "failure", failure);
         if (class) {
             json_object_set(result, class, failure);

@@ -262,9 +262,6 @@ static struct worker tests_worker(const struct exam *exam, struct group group)
     if (exam->fails_fast) {
         worker_add(&worker, "--fail-fast");
     }
-    if (terms->options.no_diagnosis) {
-        worker_add(&worker, "--no-diagnosis");
-    }
     if (terms->options.explain_path) {
         worker_add(&worker, "--explain=%s", terms->options.explain_path);
     }
@@ -471,6 +468,9 @@ static bool run_group(struct exam *exam, struct group group)
                                : tests_worker(exam, group);
     worker_add(&worker, "--seed=%" PRIu64,
                rubric_first_seed(exam->sheet.rubric, item));
+    if (exam->candidate.terms->options.no_diagnosis) {
+        worker_add(&worker, "--no-diagnosis");
+    }
     add_earlier_causes(&worker, exam, group.first);
     worker_start(&worker);
 

@@ -10,6 +10,7 @@
 #include "tester/grade/feedback.h"
 #include "tester/grade/losses.h"
 #include "tester/grade/precedence.h"
+#include "tester/grade/repeat.h"
 #include "tester/grade/status.h"
 #include "tester/run/intake/submission.h"
 #include "tester/run/report/print.h"
@@ -165,72 +166,11 @@ void print_mark(const struct terms *terms, const struct mark *mark, size_t done)
     json_decref(row);
 }
 
-/* The options that repeat a failure of an item on this machine. */
-static struct options options_again(const struct terms *terms,
-                                    const struct item *item,
-                                    const json_t *failure)
-{
-    struct options again = terms->options;
-    again.settings.state_warns = item->state_warns;
-    losses_recall(failure, &again);
-    if (item->kind == ITEM_RACES) {
-        again.settings.race = true;
-        again.impl = again.race_impl ? again.race_impl : again.impl;
-    }
-    return again;
-}
-
-/* Make the failure of a row the last failure. False: it has none that replay
- * can repeat. Grading sources leaves no seed of a closed test outside the
- * reports. */
-static bool remember(const struct terms *terms, const json_t *row)
-{
-    const json_t *failure = json_object_get(row, "failure");
-    if (!terms->remembers || !json_object_get(failure, "test")) {
-        return false;
-    }
-    const struct item *item =
-        rubric_item_named(&terms->rubric, member_text(row, "name"));
-    struct options again = options_again(terms, item, failure);
-    if (!item_is_open(item) && again.impl &&
-        !submission_is_plugin(again.impl)) {
-        return false;
-    }
-    size_t i = item->test_count - 1;
-    while (i > 0 && !member_is(failure, "test", item->tests[i]->name)) {
-        i--;
-    }
-    last_failure_save(&again, item->tests[i], again.seed, "",
-                      member_text(failure, "code"));
-    return true;
-}
-
-static void remember_first(const struct terms *terms, const json_t *report)
-{
-    const json_t *row;
-    for (size_t i = 0; (row = member_at(report, "tests", i)); i++) {
-        const json_t *rows = json_object_get(report, "tests");
-        if (remember(terms, precedence_representative(rows, row)) ||
-            remember(terms, row)) {
-            return;
-        }
-    }
-}
-
-/* A lab's folder keeps one failure of each test. The check for races comes
- * after the tests, so going backwards prefers a test's own failure. */
-static void remember_each(const struct terms *terms, const json_t *rows)
-{
-    for (size_t i = json_array_size(rows); in_lab_folder() && i-- > 0;) {
-        remember(terms, json_array_get(rows, i));
-    }
-}
-
 static void print_again(const struct terms *terms, const char *name,
                         const json_t *failure, FILE *to)
 {
     const struct item *item = rubric_item_named(&terms->rubric, name);
-    struct options again = options_again(terms, item, failure);
+    struct options again = repeat_options(terms, item, failure);
     uint64_t seed = again.seed;
     if (item->kind == ITEM_SEARCH) {
         char *states = text_of("--states=%" PRIu64, item->states);
@@ -255,6 +195,13 @@ static void print_message(const struct terms *terms, const json_t *row)
     const char *message = member_text(failure, "message");
     size_t body = feedback_body_length(failure);
     printf("\n%.*s", (int)body, message);
+    if (member_is(row, "kind", "search")) { /* its message has no commands */
+        fputs("  again: ", stdout);
+        print_again(terms, member_text(row, "name"), failure, stdout);
+        putchar('\n');
+        print_explain(options, member_text(failure, "code"));
+        return;
+    }
     if (message[body] == '\0' || !options->impl ||
         submission_is_plugin(options->impl)) {
         fputs(message + body, stdout);
@@ -406,10 +353,12 @@ static void print_closing(const struct terms *terms, const json_t *row,
     if (lab_folder_is_untouched()) {
         fputs("make next", stdout);
     } else if (in_lab_folder() && (is_race || member_is(row, "kind", "test"))) {
-        struct options again = options_again(
+        struct options again = repeat_options(
             terms, rubric_item_named(&terms->rubric, member_text(row, "name")),
             failure);
         print_make(&again, "why", member_text(failure, "test"), stdout);
+    } else if (in_lab_folder() && member_flag(row, "found")) {
+        fputs("make why", stdout); /* the finding is the last failure */
     } else {
         print_again(terms, member_text(row, "name"), failure, stdout);
     }
@@ -432,7 +381,7 @@ void print_sheet_retried(const struct terms *terms, const struct mark *mark,
         print_message(terms, row);
     }
 
-    if (!remember(terms, row)) {
+    if (!repeat_remember(terms, row)) {
         last_failure_forget();
     }
 
@@ -456,7 +405,7 @@ void print_sheet_interrupted(const struct terms *terms,
         }
     }
     char *text = losses_text(known);
-    remember_first(terms, report);
+    repeat_remember_first(terms, report);
     erase_progress(&terms->options);
     fputs(text, stdout);
     fflush(stdout);
@@ -545,8 +494,8 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     if (costliest) {
         print_closing(terms, costliest, 0);
     }
-    remember_each(terms, tests);
-    if (!remember(terms, costliest)) {
-        remember_first(terms, report);
+    repeat_remember_each(terms, tests);
+    if (!repeat_remember(terms, costliest)) {
+        repeat_remember_first(terms, report);
     }
 }

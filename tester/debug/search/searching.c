@@ -6,7 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/cluster/scenario/format/kinds.h"
+#include "tester/cluster/scenario/scenario_test.h"
+#include "tester/debug/diagnose/callers.h"
+#include "tester/debug/diagnose/diagnosis.h"
 #include "tester/debug/search/confirm.h"
 #include "tester/debug/search/search.h"
 #include "tester/debug/search/trial.h"
@@ -360,4 +364,37 @@ int searching_run(struct searching *search, const struct options *options,
     }
     search->wall_s = wall_s() - search->began_s;
     return status;
+}
+
+/* ---- The diagnosis ------------------------------------------------------*/
+
+const struct outcome *searching_diagnose(struct searching *search)
+{
+    const struct finding *finding = &search->finding;
+    bool found = finding->failed > 0;
+    struct scenario scenario = finding_scenario(finding, &search->run);
+    struct lab_test test = scenario_as_test("search", "search", &scenario);
+    struct runner_job job = {.test = &test, .run = search->run};
+    job.run.seed = found ? finding->seed : search->run.seed;
+
+    LAB_ASSERT(!search->failed.tests);
+    results_init(&search->failed, &job.test, 1, job.run.seed, 1);
+    struct tally *tally = search->failed.tests;
+    struct outcome *outcome = tally->outcomes;
+    outcome->policy = job.run.settings.policy;
+    results_add(&search->failed, tally, outcome,
+                found ? &finding->verdict : &search->verdict);
+    tally->test = NULL; /* it ends with this call */
+    LAB_ASSERT(outcome->failure);
+
+    if (found) {
+        const struct options *options = search->options;
+        const struct diagnosis_options asked = {
+            .outcome = outcome,
+            .scope = options->no_diagnosis ? DIAGNOSE_NOTHING : DIAGNOSE_ALL,
+            .is_graded = options->graded};
+        callers_add(outcome, job);
+        diagnosis_of(job, asked);
+    }
+    return outcome;
 }

@@ -9,6 +9,7 @@
 
 #include "tester/debug/search/confirm.h"
 #include "tester/run/report/print.h"
+#include "tester/run/report/results.h"
 #include "tester/run/setup/implementation.h"
 
 /* One search within its bounds. The board is NULL if it has not begun. */
@@ -34,6 +35,7 @@ struct searching {
                                cluster did not get as far as the first step */
     struct verdict trial;   /* search_trial(), if nothing was found */
     struct finding finding; /* failed is 0: none */
+    struct results failed;  /* see searching_diagnose() */
     double began_s, wall_s;
     bool late; /* stopped by --seconds */
 };
@@ -46,6 +48,11 @@ struct searching {
  * it cannot be done; STATUS_INTERRUPTED. Its memory is never freed. */
 int searching_run(struct searching *search, const struct options *options,
                   const struct look *look, const struct implementation *impl);
+
+/* After STATUS_FAILED, return the failing run, which belongs to the search. A
+ * finding is played again and diagnosed, as the failure of a test is. Call it
+ * once, while the plug-in is open. Waits for those runs. */
+const struct outcome *searching_diagnose(struct searching *search);
 
 /* Print what came of it: the finding in sentences, or how far the search got.
  */

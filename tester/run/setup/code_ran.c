@@ -90,6 +90,8 @@ static void add_layers(char **text, const struct code_ran *code,
         text_add(text, "the reference %s", layer_words[layers]);
     } else if (code->is_one_file && layers == code->given) {
         text_add(text, "%s", code->name);
+    } else if (layers == LAYER_RAFT && code->tested_rafts == TESTED_WARMUP) {
+        text_add(text, "the warm-up in %s", code->name);
     } else {
         text_add(text, "the %s in %s", layer_words[layers], code->name);
     }

@@ -22,6 +22,8 @@ holds 'the builds succeed' make -s all deps lib kit zoo plain asan clang tsan
 expect 0 '^  make check  ' "${make[@]}" help help-all
 has '^  make platforms-sid  '
 expect 0 'http://' until_served "${make[@]}" play
+expect 2 "no one's.json" timeout 60 "${make[@]}" play SCENARIO="no one's.json"
+expect 2 'port .*0' timeout 60 "${make[@]}" play ARGS='--port 0'
 expect 0 '^Open build/snapshot.html ' "${make[@]}" play STORY=snapshot
 STAGES=$scratch expect 0 "$all_pass" "${make[@]}" test S=persister
 expect 0 "$all_pass" "${make[@]}" sweep SEEDS=1

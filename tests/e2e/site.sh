@@ -42,7 +42,8 @@ thorough || facts_exit
 site=$PWD/build/site
 expect 0 'index.html$' make -s -o deps -o raftlab site
 expect 0 '^the story plays' tests/support/site_pages.py "$site"
-has '^10 searches find their pages'
+has '^14 searches find their pages'
+has '^the logo opens the first page'
 has '^each story asks, and breaks without its rule'
 has '^the pages fit a phone'
 holds 'the reference has a function of a header' grep -q 'id="raft_make"' "$site/raftapi/raftapi.h.html"

@@ -11,7 +11,9 @@ from playground import Browser  # noqa: E402
 
 FIRST_HITS = {"heartbeat": "labs/raft/index.html", "key/value lab": "labs/kvraft/index.html", "macOS": "install.html",
               "election restriction": "labs/raft/index.html", "install": "install.html", "playground": "playground.html",
-              "gdb": "gdb.html", "late days": "instructor.html", "C++": "cpp.html", "persister_begin": "persister.h.html"}
+              "gdb": "gdb.html", "late days": "instructor.html", "C++": "cpp.html", "persister_begin": "persister.h.html",
+              "what does E807 mean": "failures.html", "asymmetric partition": "scenarios.html",
+              "how do I give a student an extension?": "deadlines.html", "playgr": "playground.html"}
 DAMAGE = {"split-vote": "no leader without a majority", "stale-candidate": "leader completeness", "figure-8": "state machine safety",
           "saved-vote": "two leaders", "snapshot": "snapshot content"}
 TABS = ["Home", "Grade a lab", "Teach Raft", "Reproduce a partition bug", "More topics", "Reference", "Maintain"]
@@ -35,6 +37,11 @@ with Browser(site) as page:
         assert found and found.endswith(first), (query, found)
     assert page.text(".md-tabs__item").split("\n") == TABS
     print(f"{len(FIRST_HITS)} searches find their pages")
+
+    page.click(".md-header .md-logo")
+    page.until(lambda: "grading" not in page.driver.current_url)
+    assert page.driver.current_url == (site / "index.html").as_uri(), page.driver.current_url
+    print("the logo opens the first page")
 
     for name, damage in DAMAGE.items():
         page.open("about:blank")

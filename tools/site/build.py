@@ -17,6 +17,7 @@ import tempfile
 from pathlib import Path
 from typing import Any, Iterator
 
+import mkdocs.contrib.search
 from mkdocs.commands.build import build
 from mkdocs.config import load_config
 
@@ -25,6 +26,7 @@ import api  # noqa: E402
 import links  # noqa: E402
 
 HERE = Path(__file__).parent
+LUNR = Path(mkdocs.contrib.search.__file__).parent / "templates/search/lunr.js"
 STORY = re.compile(r"(?m)^\*\*Story\.\*\* `make play STORY=([\w-]+)`.*$")
 FRAME = '<iframe class="story" loading="lazy" src="{}" title="A story of the playground" allowfullscreen></iframe>'
 STORIES = Path("election.html")
@@ -177,8 +179,8 @@ def main(program: Path, site: Path) -> int:
         pages = Pages(Path(folder), program)
         navigation = pages.navigation()
         add_story(pages)
-        for name in "site.css", "search.js":
-            shutil.copy(HERE / name, folder)
+        for asset in HERE / "site.css", HERE / "search.js", LUNR:
+            shutil.copy(asset, folder)
         # A page that is opened as a file may load scripts, but neither data nor a worker.
         pages.write(Path("sections.js"), f"window.SECTIONS = {json.dumps(list(pages.sections()))};\n")
         if links.check([Path(folder)]) != 0:

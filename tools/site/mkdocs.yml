@@ -12,6 +12,7 @@ theme:
     primary: blue grey
 extra:
   generator: false
+  homepage: index.html # without a server, the logo must name a file
 extra_javascript: [search.js]
 extra_css: [site.css]
 markdown_extensions:

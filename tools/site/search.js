@@ -1,17 +1,29 @@
-// search.js - searches the sections that build.py lists. Material's own search needs a server from
-// version 9 on, and cannot rank pages before version 8.3.
+// search.js - searches the sections that build.py lists, with lunr. Material's own search needs a
+// server from version 9 on, and cannot rank pages before version 8.3.
 {
     const HITS = 8, box = document.getElementById('search'), [input, list] = box.children;
-    const wordsOf = text => text.toLowerCase().match(/[\p{L}\d_+]+/gu) ?? [];
+    let index;
 
-    // Every word must begin one of the section. Headings count most, and "lab" also fits a lab's address.
-    const score = (section, words) => {
-        section.words = section.words ?? [section.heading, `${section.page} ${section.address.split('#')[0]}`, section.text].map(wordsOf);
-        const scores = words.map(word => {
-            const [heading, page, text] = section.words.map(all => all.filter(other => other.startsWith(word)).length);
-            return 6 * !!heading + 3 * !!page + Math.log2(1 + text);
+    const buildIndex = () => {
+        // "C++" and "raft_start" are words, and "key/value" is two.
+        lunr.tokenizer.separator = /[^\p{L}\d_+]/u;
+        index = lunr(builder => {
+            builder.pipeline.remove(lunr.trimmer);
+            builder.field('heading', {boost: 6});
+            builder.field('page', {boost: 2, extractor: ({page, address}) => `${page} ${address.split('.html')[0]}`});
+            builder.field('text');
+            SECTIONS.forEach((section, id) => builder.add({...section, id}, {boost: section.weight}));
         });
-        return scores.every(Boolean) ? section.weight * scores.reduce((sum, each) => sum + each, 0) : 0;
+    };
+
+    // Any word may match, and the last may be incomplete. Sections with all of them come first, unless
+    // a word such as "what" shows that this is a sentence, which also has words that do not matter.
+    const sectionsFor = words => {
+        const {presence, wildcard} = lunr.Query;
+        const all = words.every(lunr.stopWordFilter) ? index.query(query => query.term(words, {presence: presence.REQUIRED})) : [];
+        const any = index.query(query => query.term(words)
+            .term(words.at(-1), {wildcard: wildcard.TRAILING, usePipeline: false, boost: 0.01}));
+        return [...new Map([...all, ...any].map(hit => [hit.ref, hit])).values()].slice(0, HITS);
     };
 
     const element = (tag, properties, ...children) => {
@@ -20,22 +32,23 @@
         return made;
     };
 
-    const item = ({page, heading, text, address}, word) => {
-        const from = text.lastIndexOf(' ', text.toLowerCase().indexOf(word) - 30) + 1;
+    const item = ({ref, matchData}) => {
+        const {page, heading, text, address} = SECTIONS[ref], [stem] = Object.keys(matchData.metadata);
+        const from = text.lastIndexOf(' ', text.toLowerCase().indexOf(stem) - 30) + 1;
         return element('li', {}, element('a', {href: `${box.dataset.root}/${address}`},
             page === heading ? page : `${page}: ${heading}`), element('small', {}, text.slice(from, from + 140)));
     };
 
     const search = () => {
-        const words = wordsOf(input.value);
-        const hits = (window.SECTIONS ?? []).map(section => ({section, score: score(section, words)}))
-            .filter(hit => hit.score).sort((a, b) => b.score - a.score).slice(0, HITS);
-        list.hidden = !words.length || !window.SECTIONS;
-        list.replaceChildren(...hits.length ? hits.map(hit => item(hit.section, words[0])) : [element('li', {}, 'Nothing was found.')]);
+        const words = index ? lunr.tokenizer(input.value).map(String) : [];
+        const hits = words.length ? sectionsFor(words) : [];
+        list.hidden = !words.length;
+        list.replaceChildren(...hits.length ? hits.map(item) : [element('li', {}, 'Nothing was found.')]);
     };
 
-    input.addEventListener('focus', () =>
-        document.head.append(element('script', {src: `${box.dataset.root}/sections.js`, onload: search})), {once: true});
+    const load = name => new Promise(onload => document.head.append(element('script', {src: `${box.dataset.root}/${name}`, onload})));
+
+    input.addEventListener('focus', () => Promise.all(['lunr.js', 'sections.js'].map(load)).then(buildIndex).then(search), {once: true});
     input.oninput = search;
     input.addEventListener('keydown', ({key}) => key === 'Enter' && !list.hidden && list.querySelector('a')?.click());
     document.addEventListener('click', ({target}) => target === input ? search() : list.hidden = true);

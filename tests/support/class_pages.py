@@ -11,9 +11,9 @@ from tempfile import TemporaryDirectory
 
 COMPACT = Path("tests/plugins/compact/raft.c")
 KINDS = {"14": "vote-for-older-log", "12": "old-term-committed", "11": "entry-removed"}
-# Bug 22 frees a block twice, which is no forbidden step.
+# Bug 22 frees a block twice, which is a mistake but no forbidden step. Quoll aborts, which is only a symptom.
 CLASS = {"quokka": ["14"], "wombat": ["14"], "numbat": ["14", "11"], "dunnart": ["12"], "bilby": ["12"], "potoroo": ["22"],
-         "bettong": []}
+         "quoll": [], "bettong": []}
 HIDDEN, SEED = "TestStrictLateAppend", "987654"
 RUBRIC = {"seeds": 1, "parts": [
     {"name": "basic", "points": 2, "tests": [{"test": "TestFailAgree2B"}, {"test": "TestStrictFigure8Small"}]},
@@ -37,6 +37,8 @@ def plant(folder):
 
         # A student's own name for an RPC appears in the sentence of a step.
         text = source.read_text().replace("AppendEntries", f"Push{name}")
+        if name == "quoll":
+            text = re.sub(r"(raft_start\([^{;]*\{)", r"\1 abort();", text)
         source.write_text(f'{text}\nRAFT_NAMES("Push{name}=AppendEntries");\n')
     (folder / "rubric.json").write_text(json.dumps(RUBRIC))
 
@@ -49,6 +51,7 @@ def ranked(page, what):
 def read_pages(out):
     lecture, staff = (out / "lecture.html").read_text(), (out / "index.html").read_text()
     planted = [(kind, sum(bug in bugs for bugs in CLASS.values())) for bug, kind in KINDS.items()]
+    planted.insert(2, ("E701", 1))  # it costs more than the other mistake of a single submission
 
     for name, page in ("lecture", lecture), ("staff", staff):
         check(ranked(page, "mistake") == planted, f"{name}: the planted mistakes, in order", ranked(page, "mistake"))

@@ -48,8 +48,17 @@ void html_link(const json_t *row, const char *file, const char *text, FILE *to)
     fputs("</a>", to);
 }
 
-const char *html_name_of(const json_t *row)
+void html_submission(const json_t *row, const char *file, FILE *to)
 {
-    return member_text(row,
-                       json_object_get(row, "name") ? "name" : "submission");
+    bool has_name = json_object_get(row, "name") != NULL;
+    const char *name = member_text(row, has_name ? "name" : "submission");
+    const char *id =
+        member_text(row, json_object_get(row, "id") ? "id" : "submission");
+
+    html_link(row, file, name, to);
+    if (id[0] != '\0' && strcmp(id, name) != 0) {
+        fputs(" <small>(", to);
+        format_escaped(id, to);
+        fputs(")</small>", to);
+    }
 }

@@ -16,7 +16,8 @@ void html_bar(size_t count, const json_t *class, FILE *to);
 void html_address(const json_t *row, const char *file, FILE *to);
 void html_link(const json_t *row, const char *file, const char *text, FILE *to);
 
-/* The text is borrowed from the row. */
-const char *html_name_of(const json_t *row);
+/* Such a link with the row's name, and then its id, which tells namesakes
+ * apart. */
+void html_submission(const json_t *row, const char *file, FILE *to);
 
 #endif

@@ -46,6 +46,11 @@ static const char page_head[] =
     "details > p, details > ul { max-width: 60em }\n"
     "iframe { width: 100%; height: 42em; border: 1px solid #8886 }\n"
     "iframe.story { height: 94vh }\n"
+    "details > p { scroll-margin-top: 8em }\n"
+    "@media (max-width: 50em) {\n"
+    "  html body { margin: .6em; overflow-wrap: break-word }\n"
+    "  main > table { display: block; overflow-x: auto }\n"
+    "  .overview > div { min-width: 0; overflow-x: auto } }\n"
     "</style>\n<title>";
 
 static void write_points(const json_t *object, const char *name, FILE *to)
@@ -71,7 +76,7 @@ static void write_subjects(const json_t *entry, const json_t *rows, FILE *to)
     for (size_t i = 0; (name = member_at(entry, "submissions", i)); i++) {
         const json_t *row = json_object_get(rows, json_string_value(name));
         fputs(i > 0 ? " &middot; " : "", to);
-        html_link(row, "log.txt", html_name_of(row), to);
+        html_submission(row, "log.txt", to);
     }
     fputs(count > NAMED_MAX ? "</details>" : "", to);
 }
@@ -142,7 +147,7 @@ static void write_submissions(const json_t *class, FILE *to)
     for (size_t i = 0; (row = member_at(class, "submissions", i)) != NULL;
          i++) {
         fputs("\n<tr><td>", to);
-        html_link(row, "student/feedback.txt", html_name_of(row), to);
+        html_submission(row, "student/feedback.txt", to);
         fputs("<td>", to);
         html_link(row, "log.txt", member_text(row, "status"), to);
         fputs("<td class=n><b>", to);

@@ -10,13 +10,15 @@
 #include "base/bytes.h"
 #include "tester/cluster/harness/mistakes.h"
 #include "tester/grade/class/html.h"
+#include "tester/labs/registry.h"
 #include "tester/run/report/rules.h"
+#include "tester/run/setup/code_ran.h"
 #include "tester/util/append.h"
 #include "tester/util/text.h"
 
 /* ---- The ranking ---------------------------------------------------------*/
 
-/* A kind of mistake, or else the symptom that a rule was broken. */
+/* A kind of mistake against Figure 2, or else a rule that was broken. */
 struct trouble {
     const struct mistake_kind *kind;
     const struct rule *rule;
@@ -34,6 +36,15 @@ static const char *key_of(const struct trouble *trouble)
 {
     LAB_ASSERT(trouble->kind || trouble->rule);
     return trouble->kind ? trouble->kind->name : trouble->rule->code;
+}
+
+/* The rules E7 and E8, on memory and threads, are checked at the faulty line,
+ * so they need no diagnosis. Any other rule is only a symptom. */
+static bool is_mistake(const struct trouble *trouble)
+{
+    const char *key = key_of(trouble);
+    return trouble->kind || (!rule_own(key) && key[0] == 'E' &&
+                             (key[1] == '7' || key[1] == '8'));
 }
 
 /* NULL: the row does not have this trouble. */
@@ -67,15 +78,15 @@ static void rank(struct ranking *ranking, const json_t *class,
 
     if (trouble.submissions > 0) {
         *APPEND_TO(ranking->at, ranking->count) = trouble;
-        ranking->mistakes += trouble.kind != NULL;
+        ranking->mistakes += is_mistake(&trouble);
     }
 }
 
 static int by_rank(const void *a, const void *b)
 {
     const struct trouble *x = a, *y = b;
-    if (!x->kind != !y->kind) {
-        return x->kind ? -1 : 1;
+    if (is_mistake(x) != is_mistake(y)) {
+        return is_mistake(x) ? -1 : 1;
     }
     if (x->submissions != y->submissions) {
         return x->submissions < y->submissions ? 1 : -1;
@@ -109,7 +120,7 @@ const char *teaching_first_story(const json_t *class)
     struct ranking ranking = ranking_of(class, FOR_CLASS);
     const char *story = NULL;
     for (size_t i = 0; !story && i < ranking.mistakes; i++) {
-        story = ranking.at[i].kind->story;
+        story = ranking.at[i].kind ? ranking.at[i].kind->story : NULL;
     }
     free(ranking.at);
     return story;
@@ -137,7 +148,7 @@ static void write_ranks(const struct ranking *ranking, size_t first, size_t end,
     }
 
     /* A projector has room for eight rows. */
-    size_t most = !ranking->at[first].kind && first > 0 ? 3 : 5;
+    size_t most = first > 0 ? 3 : 5;
     fprintf(to, "<h2>%s</h2>\n<table>", heading);
     for (size_t i = first; i < end && i < first + most; i++) {
         fprintf(to, "\n<tr><td class=n><b>%zu</b><td><a href=\"#rank-%zu\">",
@@ -232,6 +243,40 @@ static void write_progress(const json_t *class, enum audience audience,
     fputs("</table>\n", to);
 }
 
+static bool passes_any(const json_t *class, const json_t *row)
+{
+    const json_t *part;
+    bool passes = false;
+    for (size_t i = 0; (part = member_at(class, "parts", i)); i++) {
+        enum reach reach = reach_of(row, member_text(part, "name"));
+        passes |= reach == ALL || reach == SOME;
+    }
+    return passes;
+}
+
+/* An empty ranking must not read as a class that has passed. */
+static void write_no_failure(const json_t *class, FILE *to)
+{
+    const json_t *row;
+    size_t passing = 0, others = 0;
+    for (size_t i = 0; (row = member_at(class, "submissions", i)); i++) {
+        *(passes_any(class, row) ? &passing : &others) += 1;
+    }
+
+    if (passing == 0) {
+        fputs("<p>No submission passed a test. Each is an unchanged skeleton, "
+              "or could not be tested.\n",
+              to);
+        return;
+    }
+    fputs("<p>No test that ran has failed, except in unchanged skeletons.\n",
+          to);
+    if (others > 0) {
+        fprintf(to, "However, %zu submission%s passed no test.\n", others,
+                others == 1 ? "" : "s");
+    }
+}
+
 void teaching_overview(const json_t *class, enum audience audience, FILE *to)
 {
     struct ranking ranking = ranking_of(class, audience);
@@ -244,10 +289,8 @@ void teaching_overview(const json_t *class, enum audience audience, FILE *to)
     write_ranks(&ranking, ranking.mistakes, ranking.count,
                 "Symptoms whose cause was not found", to);
     if (ranking.count == 0) {
-        fprintf(to,
-                "<h2>%s</h2>\n<p>No test failed, except in unchanged "
-                "skeletons.\n",
-                heading);
+        fprintf(to, "<h2>%s</h2>\n", heading);
+        write_no_failure(class, to);
     }
     fputs("</div><div>\n", to);
     write_progress(class, audience, to);
@@ -261,7 +304,7 @@ void teaching_overview(const json_t *class, enum audience audience, FILE *to)
 
 static void write_rule_of_kind(const struct mistake_kind *kind, FILE *to)
 {
-    fputs("<p>In Raft, ", to);
+    fputs("In Raft, ", to);
     format_escaped(kind->rule, to);
     fprintf(to, " (%s of the paper). The lab covers this in the task &ldquo;",
             kind->where);
@@ -269,10 +312,27 @@ static void write_rule_of_kind(const struct mistake_kind *kind, FILE *to)
     fputs("&rdquo;.\n", to);
 }
 
-static void write_rule_of_symptom(const struct rule *rule, FILE *to)
+/* The warm-up is checked by Raft's rules, but has neither elections nor terms,
+ * so their usual causes would mislead. */
+static bool has_usual_causes(const struct trouble *trouble)
 {
-    fputs("<p>The check: ", to);
+    const json_t *example = example_in(trouble->shown, trouble);
+    const struct lab_test *test = lab_test_find(member_text(example, "test"));
+    return is_mistake(trouble) || !test ||
+           code_ran_with((struct code_ran){0}, test).tested_rafts !=
+               TESTED_WARMUP;
+}
+
+static void write_broken_rule(const struct trouble *trouble, FILE *to)
+{
+    const struct rule *rule = trouble->rule;
+    fputs("The check: ", to);
     format_escaped(rule->says, to);
+    if (!has_usual_causes(trouble)) {
+        fputs(".\n", to);
+        return;
+    }
+
     fputs(". Its usual causes are:<ul>", to);
     for (const char *at = rule->causes; *at != '\0';) {
         char *line = text_of("%.*s", (int)strcspn(at, "\n"), at);
@@ -328,7 +388,7 @@ static void write_submissions(const json_t *class,
     for (size_t i = 0; (row = member_at(class, "submissions", i)); i++) {
         if (example_in(row, trouble)) {
             fputs(before, to);
-            html_link(row, "log.txt", html_name_of(row), to);
+            html_submission(row, "log.txt", to);
             before = " &middot; ";
         }
     }
@@ -363,7 +423,7 @@ static void write_staff_example(const struct trouble *trouble, FILE *to)
 }
 
 static void write_trouble(const json_t *class, const struct trouble *trouble,
-                          enum audience audience, FILE *to)
+                          size_t number, enum audience audience, FILE *to)
 {
     fprintf(to, "<summary><b>%zu submission%s:</b> ", trouble->submissions,
             trouble->submissions == 1 ? "" : "s");
@@ -371,10 +431,12 @@ static void write_trouble(const json_t *class, const struct trouble *trouble,
     fprintf(to, ", at an average cost of %.1f points.</summary>\n",
             trouble->points / (double)trouble->submissions);
 
+    /* A browser opens a closed row only for a link to something inside it. */
+    fprintf(to, "<p id=rank-%zu>", number);
     if (trouble->kind) {
         write_rule_of_kind(trouble->kind, to);
     } else {
-        write_rule_of_symptom(trouble->rule, to);
+        write_broken_rule(trouble, to);
     }
     if (trouble->kind && audience == FOR_CLASS) {
         write_anonymous_example(example_in(trouble->shown, trouble), to);
@@ -395,7 +457,7 @@ void teaching_details(const json_t *class, enum audience audience, FILE *to)
     for (size_t i = 0; i < ranking.count; i++) {
         const struct trouble *trouble = &ranking.at[i];
         if (i == 0 || i == ranking.mistakes) {
-            fputs(trouble->kind
+            fputs(is_mistake(trouble)
                       ? "<h2>The mistakes, the most common first</h2>\n"
                         "<p>A submission counts under each of its mistakes.\n"
                       : "<h2>The symptoms, the most common first</h2>\n"
@@ -405,12 +467,12 @@ void teaching_details(const json_t *class, enum audience audience, FILE *to)
         }
 
         /* The staff's pictures are large, so only the first is open. */
-        bool is_open = i == 0 || (audience == FOR_CLASS && trouble->kind);
-        fprintf(to, "<details class=%s id=rank-%zu data-key=\"",
-                trouble->kind ? "mistake" : "symptom", i + 1);
+        bool is_open = i == 0 || (audience == FOR_CLASS && is_mistake(trouble));
+        fprintf(to, "<details class=%s data-key=\"",
+                is_mistake(trouble) ? "mistake" : "symptom");
         format_escaped(key_of(trouble), to);
         fputs(is_open ? "\" open>" : "\">", to);
-        write_trouble(class, trouble, audience, to);
+        write_trouble(class, trouble, i + 1, audience, to);
         fputs("</details>\n", to);
     }
     free(ranking.at);

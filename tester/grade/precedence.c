@@ -61,6 +61,14 @@ static void number_tasks(const struct rubric *rubric, const json_t *lab,
     }
 }
 
+static void mark_basic(struct rubric *rubric, const json_t *lab)
+{
+    for (size_t i = 0; i < rubric->count; i++) {
+        struct item *item = &rubric->items[i];
+        item->is_basic |= description_has(lab, "parts", item->part);
+    }
+}
+
 void precedence_assign(struct rubric *rubric, const struct options *options)
 {
     struct course course = {.folder = NULL};
@@ -74,8 +82,10 @@ void precedence_assign(struct rubric *rubric, const struct options *options)
     struct waiting waiting = waiting_in(rubric);
     json_t *lab = name ? course_description(&course, name) : NULL;
     number_tasks(rubric, lab, &waiting);
+    mark_basic(rubric, lab);
     for (size_t i = 0; !lab && shipped_lab_at(i); i++) {
         number_tasks(rubric, shipped_lab_at(i), &waiting);
+        mark_basic(rubric, shipped_lab_at(i));
     }
 
     free(waiting.items);

@@ -10,9 +10,9 @@
 #include "tester/run/rubric/rubric.h"
 #include "tester/run/setup/options.h"
 
-/* Set the `next_order` of each item from the tasks of the lab that the options
- * name, or else from those of all shipped labs. Blocks on the course's files,
- * prints nothing, and is not thread-safe. */
+/* Set `next_order` and `is_basic` of each item from the lab that the options
+ * name, or else from all shipped labs. Blocks on the course's files, prints
+ * nothing, and is not thread-safe. */
 void precedence_assign(struct rubric *rubric, const struct options *options);
 
 /* Does the first row of a report represent a group better than the second? If

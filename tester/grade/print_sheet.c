@@ -9,6 +9,7 @@
 
 #include "tester/grade/feedback.h"
 #include "tester/grade/losses.h"
+#include "tester/grade/part_totals.h"
 #include "tester/grade/precedence.h"
 #include "tester/grade/repeat.h"
 #include "tester/grade/status.h"
@@ -241,10 +242,52 @@ static void print_failures(const struct terms *terms, const json_t *tests)
     json_decref(counts);
 }
 
-static void print_points(const char *kind, const char *name, const json_t *sum)
+static void add_points(char **text, const char *kind, const char *name,
+                       const json_t *sum)
 {
-    printf("%s%-*s %4.9g of %3.9g points\n", kind, 16 - (int)strlen(kind), name,
-           member_number(sum, "points_earned"), member_number(sum, "points"));
+    int width = MAX(4, 20 - (int)(strlen(kind) + strlen(name)));
+    text_add(text, "%s%s %*.9g of %3.9g points", kind, name, width,
+             member_number(sum, "points_earned"), member_number(sum, "points"));
+
+    const json_t *basic = json_object_get(sum, "basic");
+    const json_t *further = json_object_get(sum, "further");
+    if (further) {
+        text_add(text, " (basic %.9g of %.9g, further %.9g of %.9g)",
+                 member_number(basic, "points_earned"),
+                 member_number(basic, "points"),
+                 member_number(further, "points_earned"),
+                 member_number(further, "points"));
+    }
+    text_add(text, "\n");
+}
+
+/* The points of each part, their total, and what else has changed the score.
+ * The staff see the parts of the rubric, as in grades.csv. The caller frees the
+ * text. */
+static char *points_text(const struct terms *terms, const json_t *report)
+{
+    bool for_student = is_for_student(&terms->options);
+    json_t *parts = for_student ? part_totals(&terms->rubric, report)
+                                : json_incref(json_object_get(report, "parts"));
+    char *text = lab_xstrdup("\n");
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        const json_t *part = json_array_get(parts, i);
+        add_points(&text, "part ", member_text(part, "name"), part);
+    }
+    json_decref(parts);
+
+    const json_t *cap = json_object_get(report, "safety_cap");
+    if (cap) {
+        text_add(&text, "%-10s %10.9g\n",
+                 for_student ? "deduction" : "safety cap",
+                 -member_number(cap, "points_lost"));
+    }
+    add_points(&text, "", "total", report);
+
+    char *summary = feedback_summary(report);
+    text_add(&text, "%s", summary);
+    free(summary);
+    return text;
 }
 
 /* Only now is it known which of them are excused. */
@@ -310,36 +353,51 @@ static void set_command(const struct terms *terms, json_t *cause)
     free(text);
 }
 
-/* With --brief, a cause takes one line if a test has failed for it. Returns
- * the row of the most expensive such test, or NULL. */
-static const json_t *print_causes(const struct terms *terms,
-                                  const json_t *report)
+/* With --brief, the row of the test that has failed for a cause, or NULL. */
+static const json_t *closing_row(const struct terms *terms,
+                                 const json_t *report, const json_t *cause)
+{
+    const json_t *row = element_with(json_object_get(report, "tests"), "name",
+                                     member_text(cause, "first"));
+    return is_for_student(&terms->options) &&
+                   member_is(cause, "cause",
+                             losses_subject(json_object_get(row, "failure")))
+               ? row
+               : NULL;
+}
+
+static const json_t *costliest_row(const struct terms *terms,
+                                   const json_t *report)
+{
+    const json_t *cause, *row = NULL;
+    for (size_t i = 0; !row && (cause = member_at(report, "losses", i)); i++) {
+        row = closing_row(terms, report, cause);
+    }
+    return row;
+}
+
+/* A cause with a closing_row() takes one line. */
+static void print_causes(const struct terms *terms, const json_t *report)
 {
     json_t *causes = json_deep_copy(json_object_get(report, "losses"));
-    const json_t *costliest = NULL;
     for (size_t i = 0; i < json_array_size(causes); i++) {
         json_t *cause = json_array_get(causes, i);
-        const json_t *row = element_with(json_object_get(report, "tests"),
-                                         "name", member_text(cause, "first"));
-        if (is_for_student(&terms->options) &&
-            member_is(cause, "cause",
-                      losses_subject(json_object_get(row, "failure")))) {
+        if (closing_row(terms, report, cause)) {
             json_object_del(cause, "sentence");
-            costliest = costliest ? costliest : row;
         } else if (json_object_get(cause, "code")) {
             set_command(terms, cause);
         }
     }
+
     char *text = losses_text(causes);
     printf("%s%s", text, text[0] ? "\n" : "");
     free(text);
     json_decref(causes);
-    return costliest;
 }
 
-/* One failure and the command to run next, in at most 20 lines. */
+/* One failure in at most 19 lines, the points, and the command to run next. */
 static void print_closing(const struct terms *terms, const json_t *row,
-                          size_t rows_above)
+                          const char *points, size_t rows_above)
 {
     enum { MESSAGE_LINES = 19 };
     const json_t *failure = json_object_get(row, "failure");
@@ -348,7 +406,9 @@ static void print_closing(const struct terms *terms, const json_t *row,
     bool is_race = member_is(row, "kind", "races");
     putchar('\n');
     /* Two more rows are for a long command, and the task. */
-    print_fitting(body, MESSAGE_LINES, rows_above + 2);
+    print_fitting(body, MESSAGE_LINES,
+                  rows_above + terminal_rows(points, terminal_width()) + 2);
+    fputs(points, stdout);
     fputs("Next: ", stdout);
     if (lab_folder_is_untouched()) {
         fputs("make next", stdout);
@@ -376,7 +436,8 @@ void print_sheet_retried(const struct terms *terms, const struct mark *mark,
 
     fputs(heading, stdout);
     if (is_brief(&terms->options)) {
-        print_closing(terms, row, terminal_rows(heading, terminal_width()) + 1);
+        print_closing(terms, row, "",
+                      terminal_rows(heading, terminal_width()) + 1);
     } else {
         print_message(terms, row);
     }
@@ -433,27 +494,16 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     const struct options *options = &terms->options;
     const char *place =
         options->grade.out ? options->grade.out : options->json_path;
-    const json_t *parts = json_object_get(report, "parts");
     const json_t *tests = json_object_get(report, "tests");
-    char *summary = feedback_summary(report);
+    const json_t *costliest = costliest_row(terms, report);
+    char *points = points_text(terms, report);
+
     erase_progress(options);
     if (!is_brief(options)) {
         print_failures(terms, tests);
     }
-    putchar('\n');
-    for (size_t i = 0; i < json_array_size(parts); i++) {
-        const json_t *part = json_array_get(parts, i);
-        print_points("part ", member_text(part, "name"), part);
-    }
-    const json_t *cap = json_object_get(report, "safety_cap");
-    if (cap) {
-        printf("%-10s %10.9g\n",
-               is_for_student(options) ? "deduction" : "safety cap",
-               -member_number(cap, "points_lost"));
-    }
-    print_points("", "total", report);
-    fputs(summary, stdout);
-    free(summary);
+    /* A closing failure would push the points off the screen. */
+    fputs(costliest ? "\n" : points, stdout);
     if (!is_for_student(options)) {
         print_inapplicable(report);
     }
@@ -476,10 +526,13 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
     if (is_brief(options)) {
         print_warnings(tests);
     }
-    const json_t *costliest = print_causes(terms, report);
+    print_causes(terms, report);
     if (!costliest && member_at(report, "losses", 0) &&
         look_now(options).terminal) { /* they push the score off the screen */
-        print_points("", "total", report);
+        char *total = NULL;
+        add_points(&total, "", "total", report);
+        fputs(total, stdout);
+        free(total);
     }
     struct code_ran code =
         graded_code(terms, (unsigned)member_number(report, "roles"), report);
@@ -492,8 +545,10 @@ void print_sheet_end(const struct terms *terms, const json_t *report)
         .not_run = (uint64_t)member_number(report, "not_run"),
     });
     if (costliest) {
-        print_closing(terms, costliest, 0);
+        print_closing(terms, costliest, points, 0);
     }
+    free(points);
+
     repeat_remember_each(terms, tests);
     if (!repeat_remember(terms, costliest)) {
         repeat_remember_first(terms, report);

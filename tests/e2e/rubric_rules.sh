@@ -36,7 +36,7 @@ has 'pass rate'
 json_has "$report" '[.losses[] | .code, .points_lost, .tests] == ["E101", 50, 2]'
 scores 90 "$capped"
 json_has "$scratch/result/results.json" \
-    '.score == 90 and (.output | test("next: make replay TEST=TestStrictVoteNotDurable SEED=1"))'
+    '.score == 90 and (.output | test("next: make why TEST=TestStrictVoteNotDurable SEED=1"))'
 
 thorough || facts_exit
 

@@ -130,10 +130,10 @@ fact 'the hidden scenario has run, and no student is shown it' $?
 expect 0 '3 days after the deadline, 2027-02-15T23:59:00-05:00, of which 1 is free: 20 % off' \
     "$course" show staff/grades/2B/feedback.zip 'Pia Pine_115_assignsubmission_file_/feedback.txt'
 has '^free late days: 1 used, 0 left'
-expect 0 'replay: make replay TEST=TestBasicAgree2B SEED=[0-9]{9,}$' \
+expect 0 'next: make why TEST=TestBasicAgree2B SEED=[0-9]{9,}$' \
     cat 'staff/grades/2B/reports/Fay Fir_125/student/feedback.txt'
 has '^ +picture: case-TestBasicAgree2B.html$'
-expect 0 'replay: make replay' "$course" show staff/grades/2B/feedback.zip 'Fay Fir_125_*/feedback.txt'
+expect 0 'next: make why' "$course" show staff/grades/2B/feedback.zip 'Fay Fir_125_*/feedback.txt'
 "$course" show staff/grades/2B/feedback.zip 'Fay Fir_125_*/report.json' >>"$out"
 ! grep 'case-' "$out" 'staff/grades/2B/reports/Fay Fir_125/results.json'
 fact 'feedback names no file that is not sent with it' $?

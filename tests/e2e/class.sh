@@ -70,7 +70,7 @@ cp -R grades first-grades
 seed=$(jq -r '.tests[2].failure.seed' $wrong/report.json)
 holds 'students see no secret, file or seed of a hidden test' \
     lacks "covert|the-secret|$seed|$PWD/(grades|overt)" grades/reports/*/{student,results.json}
-holds 'but its rule' is_true '.tests[2] | .name == "hidden test 3" and (.output | test("E[0-9]+"))' $wrong/results.json
+holds 'but its rule' is_true '.tests[] | select(.name == "hidden test 3") | .output | test("E[0-9]+")' $wrong/results.json
 holds 'a visible test has a picture' test -s $wrong/student/case-overt.json.html
 holds 'and a case' tar -tf $wrong/student/case-overt.json.tar case.json scenario.json tape-tail.jsonl
 

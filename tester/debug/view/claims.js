@@ -8,8 +8,8 @@
 // The entry with a command in a server's log; null: there is none; undefined: the run does not tell.
 function entryOf({run, state, server, at}, name) {
     if (!run.hasLogs && !run.variables?.log) return undefined;
-    return knownLog(run, server, state, at).find(entry => commandName(run, entry.command) === name) ??
-        (state.save?.snapshot ? undefined : null);
+    const {entries, unknown} = knownLog(run, server, state, at);
+    return entries.find(entry => commandName(run, entry.command) === name) ?? (state.save?.snapshot || unknown.length ? undefined : null);
 }
 
 const not = truth => truth === undefined ? undefined : !truth;

@@ -233,7 +233,7 @@ struct view_item *contents_log(struct contents *contents,
         log->count > 0 ? log->entries[log->count - 1].item : NULL;
     for (struct wire_field field; wire_take_field(save->state, &at, &field);) {
         struct entry entry = entry_of(contents, field.bytes);
-        if (entry.command < 0 || entry.term == 0) {
+        if (entry.term == 0) {
             continue;
         }
         write_entry(entry, sheet_draft(contents->sheet));

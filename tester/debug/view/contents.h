@@ -44,7 +44,8 @@ struct content {
 struct content contents_message(struct contents *contents,
                                 const struct labrpc_event *rpc);
 
-/* Return the last entry of a save, [term, command]; NULL: none is found. */
+/* Return the last entry of a save, [term, command], in which the command is 0
+ * if it is empty, and -1 if nobody has submitted it. NULL: none is found. */
 struct view_item *contents_log(struct contents *contents,
                                struct saved_entries *log,
                                const struct persister_event *save);

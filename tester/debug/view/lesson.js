@@ -35,7 +35,8 @@ function describe({server, kind, state}) {
     const {run} = session.film;
     if (kind === 'waits' || kind === 'done') return `Clerk ${server} ${kind === 'done' ? 'still waits' : 'has an answer'}.`;
     if (kind === 'keeps_vote') return `Server ${server} has granted it.`;
-    const log = knownLog(run, server, state, Math.min(state.at + 1000, run.end)).map(entry => commandName(run, entry.command));
+    const {entries, unknown} = knownLog(run, server, state, Math.min(state.at + 1000, run.end));
+    const log = unknown.length || !run.hasLogs && !run.variables?.log ? [] : entries.map(entry => commandName(run, entry.command));
     return state.role === 'down' ? `Server ${server} is down.` : `Server ${server} is a ${state.role} in term ${state.term}` +
         `${log.length ? `, with the log ${log.join(' ')}` : ''}, and has applied ${state.applied?.index ?? 0} entries.`;
 }

@@ -90,33 +90,6 @@ function fieldsOf(run, item) {
     return formOf(run, item).names.map((name, i) => [name, values[i]]);
 }
 
-// A saved log, from its end back to an entry that is `enough`. An entry whose
-// index no raft_start() has told gets it from its neighbours.
-function logOf(run, save, enough = () => false) {
-    const log = [];
-    let item = run.items.get(save?.entry);
-    for (; item?.[1]; item = run.items.get(item[2])) {
-        const [number, [term, command], , index] = item;
-        if (command) log.push({number, term, command, index});
-        if (command && index && enough(log.at(-1))) break;
-    }
-    log.reverse();
-    const known = log.findIndex(entry => entry.index);
-    let index = known < 0 ? save?.snapshot : log[known].index - known - 1;
-    for (const entry of log) index = entry.index ||= index + 1;
-    return log;
-}
-
-// The last item that two saved logs share. An entry has a higher number than
-// the one before it.
-function sharedEntry(run, a, b) {
-    while (a && b && a !== b) {
-        if (a > b) a = run.items.get(a)?.[2];
-        else b = run.items.get(b)?.[2];
-    }
-    return a && b;
-}
-
 // The microseconds on a server's monotonic clock, which starts at one hour and may be stopped.
 function clockAt(run, lane, at) {
     const changes = run.clocks[lane] ?? [], last = changes[search(changes, at)] ?? {at: 0, rate: 1, shows: 3600e6};
@@ -164,13 +137,13 @@ function changeOf(run, event, lane, old) {
     const {kind, role, term, commit, last, name, value} = event;
     if (kind === 'state') return {role, term, commit, last};
     if (kind === 'save') return {save: event, leftOut: false};
-    if (kind === 'gap') return {save: undefined, applied: undefined, leftOut: true};
+    if (kind === 'gap') return {save: undefined, applied: undefined, leftOut: true, isAfterGap: true};
     if (kind === 'apply') return {applied: event};
     if (kind !== 'fault') return undefined;
     const side = i => value >> i & 1;
     switch (name) {
     case 'start':
-        return {role: 'follower', commit: -1, applied: undefined};
+        return {role: 'follower', commit: -1, applied: undefined, startedAt: event.at};
     case 'crash': case 'exit': case 'shut_down': case 'kill':
         return {role: 'down', commit: -1, applied: undefined, paused: false};
     case 'disconnect':
@@ -397,6 +370,7 @@ function readRun(data) {
     run.hasLogs = hasSavedLogs(run);
     followGroups(run);
     followServers(run);
+    followSaves(run);
     followSteps(run);
     followLinks(run);
     followRetries(run);

@@ -32,7 +32,7 @@ __asm__(".pushsection .rodata\n"
         FILE_TEXT("network.js") FILE_TEXT("logs.js") FILE_TEXT("clerks.js")
         FILE_TEXT("clients.js") FILE_TEXT("claims.js") FILE_TEXT("lesson.js")
         FILE_TEXT("lecture.js") FILE_TEXT("caption.js") FILE_TEXT("menu.js")
-        FILE_TEXT("play.js")
+        FILE_TEXT("entries.js") FILE_TEXT("play.js")
         ".byte 0\n"
         ".popsection");
 /* clang-format on */

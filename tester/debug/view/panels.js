@@ -53,20 +53,6 @@ function cell(run, {term, command}) {
                 commandName(run, command), ' ', html('small', {}, 't' + term));
 }
 
-function appliedLog(state) {
-    const log = [];
-    for (let event = state.applied; event; event = event.old.applied) {
-        if (!event.snapshot) log.push(event);
-    }
-    return log.reverse();
-}
-
-// The best that is known of a log at a time. A Raft saves none before part 2C.
-function knownLog(run, lane, state, at) {
-    return run.hasLogs ? logOf(run, state.save)
-        : run.variables?.log ? logInMemory(run, lane, at) : appliedLog(state);
-}
-
 // ---- The story, and the event at the cursor ----
 
 function showStory(view) {

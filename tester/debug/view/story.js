@@ -88,16 +88,14 @@ function lateReplySentence(run, event) {
 function commitSentence(run, event) {
     const {commit, role, lane, term} = event, peers = peersOf(run, lane);
     const states = peers.map(peer => stateAt(run, peer, event));
-    const entries = role !== 'leader' ? [] : states.map(({save}) =>
-        logOf(run, save, entry => entry.index <= commit).find(entry => entry.index === commit));
-    const entry = entries[peers.indexOf(lane)];
-    if (!entry) return `commits up to index ${commit}`;
+    const logs = role !== 'leader' ? [] : states.map(({save}) => savedLog(run, save, entry => entry.index <= commit));
+    const entries = logs.map(log => log.entries.find(entry => entry.index === commit)), entry = entries[peers.indexOf(lane)];
+    if (!entry || appliesOther(run, lane, entry)) return `commits up to index ${commit}`;
     if (run.brief) return `commits index ${commit} in term ${term}`;
-    const copies = states.filter(({save}, i) =>
-        entries[i]?.term === entry.term || save?.snapshot >= commit).length;
+    const copies = states.filter(({save}, i) => entries[i] ? isSameEntry(entries[i], entry) : save?.snapshot >= commit).length;
     return `commits index ${commit} in term ${term}: ` +
         `${commandName(run, entry.command)}, of term ${entry.term}` +
-        (states.some(state => state.leftOut) ? ''
+        (states.some((state, i) => state.leftOut || isUnknown(logs[i], commit)) ? ''
             : `, saved on ${copies} of ${peers.length} servers`);
 }
 
@@ -119,22 +117,28 @@ function stateSentence(run, event) {
         : `now has a log that ends at index ${event.last}`;
 }
 
+// How a save changes the saved log: {gone, added, now}, where `now` may lack its beginning. undefined: that is not known.
+function changeOfLog(run, save) {
+    const before = save.old.save, shared = before?.era === save.era ? sharedEntry(run, before.entry, save.entry) : 0;
+    const [old, now] = [before, save].map(of => savedLog(run, of, entry => entry.number <= shared));
+    const lacking = (log, other) => {
+        const entries = new Map(other.entries.map(entry => [entry.index, entry]));
+        return log.entries.filter(entry => !entries.has(entry.index) || !isSameEntry(entries.get(entry.index), entry));
+    };
+    const gone = lacking(old, now), added = lacking(now, old);
+    const isKnown = !save.old.leftOut && !gone.some(({index}) => isUnknown(now, index)) && !added.some(({index}) => isUnknown(old, index));
+    return isKnown ? {gone, added, now: now.entries} : undefined;
+}
+
 function saveSentence(run, save) {
-    const before = save.old.save, plain = `saves its state (${save.bytes} bytes)`;
-    if (save.old.leftOut) return plain;
-    if (save.snapshot !== (before?.snapshot ?? 0)) {
+    const plain = `saves its state (${save.bytes} bytes)`;
+    if (!save.old.leftOut && save.snapshot !== (save.old.save?.snapshot ?? 0)) {
         return save.snapshot ? `saves a snapshot up to index ${save.snapshot}`
             : 'saves either no snapshot, or one that did not come from raft_snapshot()';
     }
-    const shared = sharedEntry(run, before?.entry, save.entry);
-    const [old, now] = [before, save].map(of => logOf(run, of, entry => entry.number <= shared));
-    const lacking = (log, other) => {
-        const terms = new Map(other.map(entry => [entry.index, entry.term]));
-        return log.filter(entry => terms.get(entry.index) !== entry.term);
-    };
+    const {gone = [], added = [], now} = changeOfLog(run, save) ?? {};
     const names = log => commandsText(run, log.map(entry => entry.command));
-    const gone = lacking(old, now), added = lacking(now, old);
-    if (gone[0]?.index < now[0]?.index) {
+    if (gone.length && gone[0].index < now[0]?.index) {
         return `saves its log from index ${now[0].index} on` +
             (save.snapshot < now[0].index - 1 ? ', but no snapshot of what is before' : '');
     }

@@ -50,21 +50,18 @@ function cellName({variables}, {name, indexes}) {
 
 // ---- The log ----
 
-// Entries as logOf() returns them. A slot of the array need not be the index of its entry,
-// so that comes from a command that a leader has taken.
+// The slots of the array that hold a known command, each with the index at which a leader has taken that.
 function logInMemory(run, server, at) {
     const {command, term, length, adds} = run.variables.log, {rows, submits} = cellsOf(run);
     const value = cell => cell && valueAt(run, cell, at);
     const used = length < 0 ? Infinity : +value(rows[length][server][0]) + adds;
     const terms = new Map(rows[term]?.[server].map(cell => [cell.indexes[0], +value(cell)]));
-    const log = rows[command][server].filter(cell => cell.indexes[0] < used && value(cell)).flatMap(cell => {
+    return rows[command][server].filter(cell => cell.indexes[0] < used && value(cell)).flatMap(cell => {
         const [slot] = cell.indexes, number = +/^c(\d+)$/.exec(value(cell))?.[1];
         const taken = submits.findLast(event => event.command === number && event.at <= at &&
                                                   (term < 0 || event.term === terms.get(slot)));
-        return number ? {slot, command: number, term: terms.get(slot) ?? taken?.term, index: taken?.index} : [];
+        return number ? {slot, command: number, term: terms.get(slot) ?? taken?.term, taken: taken?.index} : [];
     });
-    const known = log.find(entry => entry.index);
-    return log.filter(() => known).map(entry => ({...entry, index: entry.index ?? known.index + entry.slot - known.slot}));
 }
 
 // ---- The table ----

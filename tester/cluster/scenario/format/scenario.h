@@ -201,6 +201,7 @@ struct scenario_step {
     uint32_t late; /* the servers that it reaches, but whose replies are held */
     bool reads;    /* a load also calls raft_read() */
     bool new_clerks; /* join a load while its first clerks wait */
+    bool clerks;     /* a heal also connects the clerks to all servers */
     bool leader;     /* whoever leads is on the side of `with`, too */
     bool silent;     /* none of its messages as leader arrives */
     char command[SCENARIO_NAME_BYTES]; /* any name; the same name is the same
@@ -363,6 +364,7 @@ enum scenario_form {
 struct scenario {
     enum scenario_form form;
     char *title;
+    char *names; /* of the servers, with spaces between them; only for pages */
     char *like,
         *lab; /* the test whose servers and rules it uses, and its lab */
     const struct lab_test *test; /* that test, after like_bind() */

@@ -85,6 +85,7 @@ const struct key file_keys[] = {
     KEY("lab", TEXT, lab),
     KEY("like", TEXT, like),
     {"servers", KEY_SIZE, offsetof(struct scenario, servers), .needed = true},
+    KEY("names", TEXT, names),
     KEY("groups", GROUPS, groups),
     KEY("clerks", CLERKS, clerks),
     KEY("voters", MEMBERS, voters),

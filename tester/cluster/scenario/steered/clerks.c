@@ -257,3 +257,12 @@ bool clerk_begin(struct cluster *c, const struct scenario_step *step)
     detach(spawn(c, run_numbered, clerk));
     return true;
 }
+
+void clerks_heal(struct cluster *c, const struct scenario_step *step)
+{
+    for (int i = 0; step->clerks && i < SCENARIO_CLERKS_MAX; i++) {
+        if (numbered[i].busy) {
+            client_connect(c, numbered[i].client, NULL);
+        }
+    }
+}

@@ -55,4 +55,8 @@ void clerks_prepare(struct cluster *c, const struct scenario *scenario);
  * returns. False: the clerk is still in its last call. */
 bool clerk_begin(struct cluster *c, const struct scenario_step *step);
 
+/* If this heal asks for it, let the waiting ones of those clerks reach all
+ * servers. */
+void clerks_heal(struct cluster *c, const struct scenario_step *step);
+
 #endif

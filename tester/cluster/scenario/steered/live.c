@@ -510,6 +510,7 @@ const char *live_step(struct cluster *c, const struct scenario_step *step)
     case DO_PARTITION:
     case DO_HEAL:
         partition_off(c, step->with);
+        clerks_heal(c, step);
         break;
     case DO_SETTLE:
     case DO_DEMAND:

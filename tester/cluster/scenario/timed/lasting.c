@@ -4,6 +4,7 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/control.h"
+#include "tester/cluster/scenario/steered/clerks.h"
 #include "tester/cluster/scenario/steered/live.h"
 #include "tester/cluster/scenario/steered/slow.h"
 #include "tester/cluster/scenario/steered/steer.h"
@@ -227,6 +228,7 @@ void lasting_end(struct cluster *c, const struct scenario_step *step)
                 end_fault(c, &faults[i]);
             }
         }
+        clerks_heal(c, step);
     } else {
         LAB_ASSERT(step->kind == DO_CALM || step->kind == DO_RESUME);
         struct scenario_step ended = {step->kind == DO_CALM ? DO_DISTURB

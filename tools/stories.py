@@ -23,7 +23,7 @@ Ask = Callable[[str, Json], Json]
 FOLDER = Path(__file__).resolve().parents[1] / "tester/debug/playground"
 LECTURES: list[Json] = json.loads((FOLDER / "lectures.json").read_text())
 # Only the page reads these members of a story, and of a step.
-TELLING = ("intro", "names", "progress", "rule")
+TELLING = ("intro", "progress", "rule")
 LESSON = ("expect", "usually", "differs", "ask", "without")
 # The site is published, so its runs name neither paths nor functions. The name of a mutant would give its bug away.
 PRIVATE = ("places", "where", "threads", "notes", "advice", "again", "program", "impl", "impl_path", "file", "code_ran")

@@ -29,7 +29,7 @@ def check(holds, detail=""):
 def choose_story(name):
     """With the controls and the messages, instead of the layout for a room."""
     page.choose(name)
-    page.click("#takeOver")
+    page.click("[data-pane=held]")
 
 
 def shows(selector, pattern):

@@ -1,6 +1,6 @@
 // clerks.js - the clerks of a key/value service: their controls, and the history of their calls.
-/* global abridged, session, html, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps, isPicture */
-/* exported showClerks, callsAt */
+/* global abridged, session, html, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps, isPicture, hostName */
+/* exported showClerks, callsAt, confinedClerks */
 
 const CALLS_SHOWN = 6;
 const CALL_WORDS = {begin_put: 'put', put: 'put', begin_append: 'append', append: 'append', begin_get: 'get', get: 'get'};
@@ -15,6 +15,15 @@ function callsAt({run, at}) {
         const begun = CALL_WORDS[step?.do] ? `${CALL_WORDS[step.do]} ${step.command ?? ''}`.trim() : op.words.split(' -> ')[0];
         return {...op, clerk: op.lane - run.servers, returned: isOver ? op.returned : Infinity,
                 words: isOver ? op.words : begun + ' …'};
+    });
+}
+
+// The clerks that wait in a call which reaches only some servers: {clerk, servers}.
+function confinedClerks(moment) {
+    const {film, scenario: {steps, clerks}, position} = session;
+    return (clerks ? callsAt(moment) : []).filter(call => call.returned === Infinity).flatMap(({clerk, sent}) => {
+        const [begun, ...later] = steps.slice(stepAt(film, sent) - 1, position);
+        return begun?.do.startsWith('begin_') && begun.with && !later.some(step => step.clerks) ? {clerk, servers: begun.with} : [];
     });
 }
 
@@ -56,9 +65,11 @@ function showClerks(moment) {
     const rows = historyRows(calls, clerks, wrong);
     byId('clerkChoices').hidden = !numbered.length || !!whyNoSteps();
     update('clerkReach', html('option', {value: ''}, 'all servers'),
-           moment.states.map((_, server) => html('option', {value: server}, `only server ${server}`)));
+           moment.states.map((_, server) => html('option', {value: server}, `only ${hostName(moment.run, server)}`)));
     update('history', clerks.map((clerk, i) => html('div', {class: 'lane'}, html('b', {}, `Clerk ${clerk}`),
             numbered.includes(clerk) && clerkButtons(clerk, calls), html('div', {class: 'calls'}, rows[i]))),
+        confinedClerks(moment).map(({clerk, servers}) => html('p', {}, `Clerk ${clerk} reaches only ` +
+            `${servers.map(server => hostName(moment.run, server)).join(', ')}${whyNoSteps() ? '' : ', until you click Heal all links'}.`)),
         html('p', {class: wrong.length ? 'wrong' : 'faint'}, wrong.length
             ? (wrong[0].key && `These are the calls on key ${abridged(wrong[0].key, 16)}. `) + wrongCallText(moment.run, wrong.at(-1))
             : `A bar lasts from a call to its return.${isPicture ? '' : ' The cluster must run for a call to return.'}`));

@@ -1,5 +1,5 @@
 // controls.js - what can be clicked, and the steps that a click adds.
-/* global newestLeader, isOpenPair, configAt, shardsShown, isRecorded, session, playback, html, update, pairsOf, stepsSoFar, stepsOfAll */
+/* global capitalized, hostName, confinedClerks, newestLeader, isOpenPair, configAt, shardsShown, isRecorded, session, playback, html, update, pairsOf, stepsSoFar, stepsOfAll */
 /* exported controls, adding, stepButton, unusedCommand, whyNoSteps, selectedServer, showControls */
 
 const controls = {
@@ -77,11 +77,12 @@ function showControls(moment) {
         html('b', {}, title), html('span', {class: 'joined'}, ...buttons));
     adding('wait 100', [{do: 'wait', ms: 100}]);
     update('actions',
-        group(`Server ${selected}`, serverButtons(run, selected, states[selected])),
+        group(capitalized(hostName(run, selected)), serverButtons(run, selected, states[selected])),
         group('Network',
             stepButton('deliver all', 'Deliver all', 'Deliver the messages in flight, but not yet their replies (d)',
                        !playback.playing && stepsOfAll(moment)),
-            stepButton('heal', 'Heal all links', 'Open every link (h)', !pairsOf(run).every(pair => isOpenPair(moment, pair)) && [{do: 'heal'}]),
+            stepButton('heal', 'Heal all links', 'Open every link (h)', confinedClerks(moment).length ? [{do: 'heal', clerks: true}]
+                : !pairsOf(run).every(pair => isOpenPair(moment, pair)) && [{do: 'heal'}]),
             stepButton('wait 1000', 'Skip 1 s', 'Run all clocks for a second, on a fast network (W)',
                        [{do: 'wait', ms: 1000}])));
 }

@@ -4,7 +4,7 @@
 // raft_start() has returned for it, and should follow the snapshot. A bug can contradict either, and so can a
 // design that keeps some entries of a snapshot. The server's own reports and applies then decide.
 /* global SOON_US, logInMemory, peersOf */
-/* exported followSaves, savedLog, knownLog, isUnknown, sharedEntry, isCommitted */
+/* exported followSaves, savedLog, knownLog, isUnknown, sharedEntry, isSameEntry, isCommitted */
 
 // How an item continues the log before it. An empty entry takes no index, and one whose command is unknown may.
 //   place    of the last entry with a known command, from 0; NaN: it is not known

@@ -2,7 +2,7 @@
 //
 // tester/debug/README.md describes a story. The page gets it as a plain `scenario`, and for each
 // step a lesson with the members expect, usually, differs, ask and without.
-/* global capitalized, paragraph, data, session, display, judge, knownLog, commandName, stepAt, utf8, renamed, html, put, byId */
+/* global nameOf, withNames, capitalized, paragraph, data, session, display, judge, knownLog, commandName, stepAt, utf8, renamed, html, put, byId */
 /* exported STORIES, storyNow, storyStep, isWholeStory, isTelling, serverLabel, findDifference, noteOf,
             showDifference, questionBefore */
 
@@ -28,8 +28,7 @@ const isWholeStory = (scenario = session.scenario) =>
 // The page then has the large layout of story.css.
 const isTelling = () => display.pane === 'sent' && isWholeStory();
 
-// A story may name its servers as the paper does. The chart and the report keep their numbers.
-const serverLabel = server => isTelling() && storyNow().names?.[server] || `${server}`;
+const serverLabel = server => nameOf(session.film.run, server);
 
 function describe({server, kind, state}) {
     const {run} = session.film;
@@ -95,7 +94,7 @@ function showDifference() {
     const {difference, position, now} = session;
     if (difference?.number !== position || now < Infinity) return;
     const {expected, did, isLegal} = difference, lines = !isLegal && linesOf(difference);
-    const titled = (title, text) => paragraph('', html('b', {}, title), text);
+    const titled = (title, text) => paragraph('', html('b', {}, title), text && withNames(session.film.run, text));
     byId('head').hidden = false;
     put('head', html('h2', {class: isLegal ? '' : 'wrong'}, isLegal ? 'Your design may differ here, so the story cannot go on' : 'Your code does not do what the story expects'),
         titled('Expected: ', expected), titled('Your code: ', did),

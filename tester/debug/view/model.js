@@ -135,7 +135,7 @@ function readEvents(run) {
 // What an event changes of a server; undefined: nothing.
 function changeOf(run, event, lane, old) {
     const {kind, role, term, commit, last, name, value} = event;
-    if (kind === 'state') return {role, term, commit, last};
+    if (kind === 'state') return {role, term, commit, last, isFresh: false};
     if (kind === 'save') return {save: event, leftOut: false};
     if (kind === 'gap') return {save: undefined, applied: undefined, leftOut: true, isAfterGap: true};
     if (kind === 'apply') return {applied: event};
@@ -143,7 +143,7 @@ function changeOf(run, event, lane, old) {
     const side = i => value >> i & 1;
     switch (name) {
     case 'start':
-        return {role: 'follower', commit: -1, applied: undefined, startedAt: event.at};
+        return {role: 'follower', commit: -1, applied: undefined, startedAt: event.at, isFresh: true};
     case 'crash': case 'exit': case 'shut_down': case 'kill':
         return {role: 'down', commit: -1, applied: undefined, paused: false};
     case 'disconnect':
@@ -163,6 +163,12 @@ function changeOf(run, event, lane, old) {
     }
 }
 
+// A server that starts may have lost its term, as its first report shows at once.
+function withRestoredTerm(state, ...next) {
+    const report = next.find(other => other && !other.isFresh && other.at - state.at < SOON_US);
+    return report ? {...state, term: report.term} : state;
+}
+
 // Each server's states in time, and the spans in which its lane looks the same.
 function followServers(run) {
     const first = {at: -1, id: -1, role: 'down', term: 0, commit: -1};
@@ -176,6 +182,7 @@ function followServers(run) {
             states.push({...old, ...change, at: event.at, id: event.id});
         });
     }
+    run.states = run.states.map(states => states.map((state, i) => state.isFresh ? withRestoredTerm(state, states[i + 1], states[i + 2]) : state));
     const spans = look => run.states.map(states => states
         .filter((state, i) => i > 0 && look(state) !== look(states[i - 1]))
         .map((state, i, all) => ({...state, until: all[i + 1]?.at ?? run.end})));
@@ -360,6 +367,8 @@ function readRun(data) {
         Object.entries(data).map(([name, value]) => [name, utf8(value)]));
     run.items = new Map(data.items.map(item => [item[0], item]));
     run.scenario &&= JSON.parse(run.scenario);
+    run.serverNames = run.scenario?.names?.split(' ') ?? [];
+    run.steps &&= run.steps.map(text => withNames(run, text));
     run.failed = !['pass', 'not applicable', 'linearizable'].includes(run.verdict);
     run.clocks = [];
     run.kinds = [];

@@ -3,7 +3,7 @@
 /* exported sidesOf, drawSides, networkText */
 
 const SIDE_WIDTH = 94;    // of the area behind a group, around servers of the usual size
-const DIVIDE_REACH = 400; // the dividing line leaves the picture at both ends
+const DIVIDE_REACH = 16;  // of the dividing line beyond the ring; further out are the timers' numbers
 
 const isCutPair = ({run, cursor}, [a, b]) =>
     [[a, b], [b, a]].every(link => lastingFlow(run, cursor, ...link).state === 'cut');

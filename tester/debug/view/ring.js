@@ -1,5 +1,5 @@
 // ring.js - the links and members of a run.
-/* global search, stateAt */
+/* global search, stateAt, nameOf */
 /* exported RING_SERVERS_MAX, followLinks, linksSentence, membersText, pairsOf, lastingFlow, isOpenPair */
 
 const RING_SERVERS_MAX = 9; // as in links.h
@@ -59,11 +59,12 @@ function linksSentence(run, {words, before}) {
     for (const [a, b] of pairsOf(run)) {
         const [there, back, thereBefore, backBefore] = [words, before].flatMap(digits =>
             [flowOf(run, digits, a, b).words, flowOf(run, digits, b, a).words]);
+        const [one, other] = [a, b].map(server => nameOf(run, server));
         if (there === back && (there !== thereBefore || back !== backBefore)) {
-            note(there, `${a}↔${b}`);
+            note(there, `${one}↔${other}`);
         } else {
-            if (there !== thereBefore) note(there, `${a}→${b}`);
-            if (back !== backBefore) note(back, `${b}→${a}`);
+            if (there !== thereBefore) note(there, `${one}→${other}`);
+            if (back !== backBefore) note(back, `${other}→${one}`);
         }
     }
     return [...changed].map(([is, links]) => run.brief && links.length === 1

@@ -1,6 +1,6 @@
 // session.js - the scenario of the playground, and its runs on the server.
 /* global decisiveEvent, findDifference, storyNow, storyStep, isWholeStory, linkNow, ROW_STEP, isPicture, data, byId, utf8,
-          stepEnds, makeFilm, redraw, onResult, forgetTimers, timers */
+          stepEnds, makeFilm, redraw, onResult, forgetTimers, timers, playback */
 /* exported session, isRecorded, remember, lastPosition, timeNow, hasEnded, stepsSoFar, openScenario, changeSteps, moveToStep,
             moveToEvent, openPicture,
             inTurn, post, fetchVariables, watchEdits, announce, saveScenario, savePage */
@@ -165,7 +165,7 @@ function openRecording({result, looks}) {
 
 // What described the file's own run would not be true after a change.
 function openScenario(file, position, {isNew, asks = false, isRemoved = false} = {}) {
-    const scenario = {...file};
+    const scenario = {...file, names: file.names ?? storyNow(file)?.scenario.names};
     for (const key of ['breaks', 'minimal', 'origin']) delete scenario[key];
     Object.assign(session, {scenario, position, goal: position, now: Infinity, ahead: false, asks, isRemoved, guess: null,
                             clickedAt: Infinity, result: null, film: null, difference: undefined, ends: [], queue: []});
@@ -195,11 +195,14 @@ function openPicture(run) {
     moveToEvent(decisiveEvent(session.film.run));
 }
 
+// The new code has other times, so a moment within a step, such as that of a write, gives way to the step's end.
+const runEdited = () => changeSteps(session.scenario.steps, {compiling: true, ...!playback.moving && !session.ahead && {now: Infinity}});
+
 async function watchEdits() {
     if (!session.waiting && !document.hidden && !isRecorded()) {
         const answer = await request('stamp').then(response => response.json(), () => null);
         const isEdited = answer && answer.stamp !== session.stamp;
-        if (isEdited && !session.waiting && !isRecorded()) await changeSteps(session.scenario.steps, {compiling: true});
+        if (isEdited && !session.waiting && !isRecorded()) await runEdited();
     }
     setTimeout(watchEdits, POLL_MS);
 }
@@ -227,9 +230,9 @@ async function saveScenario() {
 
 // A saved page is a lecture of one story. It has the lessons of as many steps as were a story's.
 function savedStory(result) {
-    const {scenario} = session, {title, intro, names, progress, first = 0} = isWholeStory() ? storyNow() : {};
+    const {scenario} = session, {title, intro, progress, first = 0} = isWholeStory() ? storyNow() : {};
     const lessons = scenario.steps.map((_, i) => storyStep(i + 1) ? storyNow().lessons[i] : null);
-    return {title, intro, names, progress, first, scenario, lessons, recording: {result, looks: timers.looks}};
+    return {title, intro, progress, first, scenario, lessons, recording: {result, looks: timers.looks}};
 }
 
 async function savePage() {

@@ -10,17 +10,26 @@ function timeText(run, at, digits = 3) {
     return run.servers ? (at / 1e6).toFixed(digits) : String(at);
 }
 
+// A scenario may name its servers, as the paper's figures do.
+const nameOf = (run, server) => run.serverNames[server] || `${server}`;
+
 function hostName(run, lane) {
-    return lane < run.servers ? `server ${lane}` : `clerk ${lane - run.servers}`;
+    return lane < run.servers ? run.serverNames[lane] || `server ${lane}` : `clerk ${lane - run.servers}`;
+}
+
+// A text about "server 0" or "servers 1, 2 and 3", with those names.
+function withNames(run, text) {
+    return !run.serverNames.length ? text : text.replace(/\b[Ss]erver(?: (\d)|s (\d(?:(?:, | and | or )\d)+))\b/g,
+        (all, one, several) => (one ?? several).replace(/\d/g, server => hostName(run, +server)));
 }
 
 function commandName(run, command) {
     return run.names.get(command) ?? (command > 0 ? 'c' + command : 'no-op');
 }
 
-// A text of the tester, with the names that the scenario has for commands.
+// A text of the tester, with the names that the scenario has for commands and servers.
 function renamed(run, text) {
-    return text.replace(/\bc(\d+)\b/g, (all, n) => run.names.get(+n) ?? all);
+    return withNames(run, text).replace(/\bc(\d+)\b/g, (all, n) => run.names.get(+n) ?? all);
 }
 
 function commandsText(run, commands, count = commands.length) {
@@ -153,7 +162,7 @@ function faultSentence(run, event) {
     const {name, words, value, lane, isSentence} = event, who = hostName(run, lane);
     if (name === 'links') return linksSentence(run, event);
     if (name === 'raft_read') return `${who} answers a read with index ${value}`;
-    return isSentence ? words : `${lane < 0 ? 'the test' : who}: ${words}`;
+    return isSentence ? withNames(run, words) : `${lane < 0 ? 'the test' : who}: ${words}`;
 }
 
 function operationSentence(run, op) {

@@ -46,7 +46,7 @@ function showMessages(moment) {
         const {message, isReply, from, to} = leg, {style, title} = describeLeg(run, leg);
         const kept = held.find(({call, isReply}) => `${call} ${isReply}` === leg.call);
         return html('li', {class: legName(leg) === picked.name ? 'picked' : ''},
-            html('div', {}, html('b', {class: style}, `${from} → ${to} ${title}`),
+            html('div', {}, html('b', {class: style}, `${serverLabel(from)} → ${serverLabel(to)} ${title}`),
                  fieldsOf(run, isReply ? message.reply : message.request).flatMap(([name, value]) =>
                      [' ', html('span', {class: 'field'}, html('i', {}, name), ' ', fieldValue(run, value))])),
             kept && moveButtons(moment, kept));

@@ -1,7 +1,7 @@
 // variables.js - the solution's own variables at a time, and the writes of one of them.
 // A cell is one variable, or one element of an array, on one server. Names and values
 // come from untrusted code, and html() inserts them as text.
-/* global SOON_US, capitalized, clockAt, html, search, timeText, renamed */
+/* global SOON_US, capitalized, clockAt, html, search, timeText, renamed, hostName, nameOf */
 /* exported variablesPanel, spanAtCursor, toggleCell, logInMemory */
 
 const ELEMENTS_SHOWN = 9, CHANGES_SHOWN = 8, WRITES_SHOWN = 60;
@@ -23,7 +23,7 @@ function cellsOf(run) {
     if (run.cells) return run.cells;
     const {names, writes} = run.variables, byKey = new Map(), rows = names.map(() => run.states.map(() => []));
     writes.forEach(([, server, name, , , , ...indexes], number) => {
-        const key = `${server},${name},${indexes}`;
+        const key = `${server},${names[name]},${indexes}`; // a name has another number in the next run
         if (!byKey.has(key)) {
             byKey.set(key, {key, server, name, indexes, writes: []});
             rows[name][server]?.push(byKey.get(key));
@@ -127,7 +127,7 @@ function changesLine(run, table, at) {
     const button = ({row}) => {
         const [{cell}] = row, servers = new Set(row.map(element => element.cell.server));
         const name = row.length > 1 ? run.variables.names[cell.name] : cellName(run, cell);
-        return valueButton(run, row[0], `${name} on ${servers.size > 1 && servers.size === table[0].length ? 'all' : [...servers].join(', ')}`);
+        return valueButton(run, row[0], `${name} on ${servers.size > 1 && servers.size === table[0].length ? 'all' : [...servers].map(server => nameOf(run, server)).join(', ')}`);
     };
     return html('p', {class: 'changes'},
         html('span', {class: 'faint'}, changes.length ? 'Just changed: ' : 'Nothing has just changed. Click a value to see its writes.'),
@@ -149,7 +149,7 @@ function writesOf(run, cell, at) {
     };
     const shown = cell.writes.slice(first, first + WRITES_SHOWN);
     return html('div', {class: 'writes'},
-        html('h2', {}, `The writes of ${cellName(run, cell)} on server ${cell.server}`,
+        html('h2', {}, `The writes of ${cellName(run, cell)} on ${hostName(run, cell.server)}`,
              shown.length < cell.writes.length && ` (${shown.length} of ${cell.writes.length})`),
         html('ol', {}, shown.map(item)));
 }
@@ -172,7 +172,7 @@ function variablesPanel(run, span) {
     return [
         changesLine(run, table, span.at),
         html('div', {}, html('table', {},
-            html('thead', {}, html('tr', {}, html('td', {}), servers.map(server => html('th', {}, `server ${server}`)))),
+            html('thead', {}, html('tr', {}, html('td', {}), servers.map(server => html('th', {}, hostName(run, server))))),
             html('tbody', {}, order.map((name, i) => html('tr', {}, html('th', {}, names[name]),
                 table[i].map(elements => html('td', {}, valuesOf(run, elements)))))))),
         cell && writesOf(run, cell, span.at), remark(note)];

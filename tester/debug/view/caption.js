@@ -18,22 +18,55 @@ const sayEvent = event => asSentence(event.kind === 'op'
     ? `clerk ${event.lane - session.film.run.servers} has its answer for the key ${event.key}: ${event.words}`
     : sentence({...session.film.run, brief: true}, event));
 
-// One click may have added several steps.
-function effectsText(number) {
-    const {scenario, clickedAt, film} = session, step = scenario.steps[number - 1];
-    if (['partition', 'begin_put', 'begin_append', 'begin_get'].includes(step.do)) return asSentence(film.run.steps[number - 1]);
-    const events = film.told.filter(event => event.step > Math.min(clickedAt, number - 1) && event.step <= number &&
-        (step.do === 'restart' || !beginsLife(event)));
-    return EFFECTS.map(kinds => events.filter(event => kinds.includes(event.kind)).slice(-2))
-        .find(found => found.length)?.map(sayEvent).join(' ') ?? WITHOUT_EFFECT[step.do] ?? 'No role or log changes.';
+/* global playback, knownLog, isSameEntry, stateAt, hostName, commandName, legsSentIn */
+
+// Says that an entry has replaced another between two events, if possible on the preferred server; undefined: none has.
+function replacementText(from, to, preferred) {
+    const {run} = session.film, log = (server, event) => knownLog(run, server, stateAt(run, server, event), event.at).entries;
+    for (const server of run.hasRaft && !run.groups.length ? new Set([preferred, ...run.states.keys()].filter(lane => run.states[lane])) : []) {
+        const before = new Map(log(server, from).map(entry => [entry.index, entry]));
+        const added = log(server, to).find(entry => before.has(entry.index) && !isSameEntry(before.get(entry.index), entry));
+        if (!added) continue;
+        const gone = before.get(added.index);
+        const name = ({command, term}) => commandName(run, command) + (gone.command === added.command ? ` of term ${term}` : '');
+        return asSentence(`${hostName(run, server)} replaces ${name(gone)} by ${name(added)} at index ${added.index}`);
+    }
+}
+
+// A leader may have a timer for each follower, and the step ends as soon as one of them has fired.
+function heartbeatText(number, {server}, last) {
+    const {film} = session, {run} = film, {begin, end} = film.steps[number];
+    const legs = legsSentIn(film, begin, end).filter(leg => leg.from === server && !leg.isReply);
+    const reached = [...run.states.keys()].filter(to => legs.some(leg => leg.to === to))
+        .map(to => hostName(run, to) + (stateAt(run, to, last).role === 'down' ? ' (down)' : ''));
+    return stateAt(run, server, last).role === 'leader' && reached.length > 0 && reached.length < run.servers - 1 &&
+        asSentence(`${hostName(run, server)} sends only to ${new Intl.ListFormat('en-GB').format(reached)}. Its heartbeats are not all ` +
+                   'due at once, and its clock stops at the first one. Click Heartbeat again for the next');
+}
+
+// One click may have added several steps. A step that was stopped halfway is told only up to the cursor.
+function effectsText(number, cursor) {
+    const {scenario, clickedAt, film, now} = session, step = scenario.steps[number - 1], {events} = film.run;
+    if (['partition', 'begin_put', 'begin_append', 'begin_get'].includes(step.do) || step.clerks === true) return asSentence(film.run.steps[number - 1]);
+
+    const end = events[film.steps[number].last], first = events[film.steps[Math.min(clickedAt, number - 1)].last];
+    const last = now < Infinity && !playback.moving && cursor.id < end.id ? cursor : end;
+    const told = film.told.filter(event => event.id > first.id && event.id <= last.id && (step.do === 'restart' || !beginsLife(event)));
+    const effects = EFFECTS.map(kinds => told.filter(event => kinds.includes(event.kind)).slice(-2)).find(found => found.length) ?? [];
+    const remark = step.do === 'time_out' && last === end && heartbeatText(number, step, last) || replacementText(first, last, effects.at(-1)?.lane);
+
+    return [...effects.slice(remark ? -1 : 0).map(sayEvent), remark].filter(Boolean).join(' ') ||
+        (last !== end ? 'So far in this step, no role or log has changed.' : WITHOUT_EFFECT[step.do] ?? 'No role or log changes.');
 }
 
 function latestNews({cursor}) {
     const {film: {told}, position} = session;
     for (let i = search(told, cursor.id, event => event.id); told[i]?.step === position; i--) {
-        if (NEWS.includes(told[i].kind) && !beginsLife(told[i])) return sayEvent(told[i]);
+        if (NEWS.includes(told[i].kind) && !beginsLife(told[i])) {
+            return [sayEvent(told[i]), replacementText(told[i], cursor, told[i].lane)].filter(Boolean).join(' ');
+        }
     }
-    return position > 1 ? effectsText(position - 1) : 'All timers run. The server whose arc ends first starts an election.';
+    return position > 1 ? effectsText(position - 1, cursor) : 'All timers run. The server whose arc ends first starts an election.';
 }
 
 // What follows a question begins with its answer.
@@ -59,7 +92,7 @@ function captionOfStep(moment) {
     return [[`${stepText()}.`, asked, remark, verdict, next && `Next: ${next}.`].filter(Boolean).join(' '),
             refused ? `This step could not be played: ${refused}.`
                 : note ? answerText(position) + note : hasEnded() ? 'The run fails in this step.'
-                : step.do === 'run' ? latestNews(moment) : effectsText(position)];
+                : step.do === 'run' ? latestNews(moment) : effectsText(position, moment.cursor)];
 }
 
 // The thread that sends a request may only pass on what another has prepared, so name what ran just before, too.
@@ -88,6 +121,7 @@ function partNeeded({steps}) {
 
 function captionOfStart() {
     const {scenario} = session, story = storyNow(), isOfRaft = !scenario.clerks && !scenario.groups;
+    if (hasEnded()) return ['The run has ended before its first step.', 'The run fails while the servers start.'];
     if (!scenario.steps.length) {
         return ['The servers have just started, and their clocks stand still.',
                 'Press Play to run the cluster, or choose a story from the menu.'];

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # group: tools
+# level: thorough
 # covers: tester/debug/view tester/debug/playground tools/playground.py tests/support/page_facts.py
 # covers: tests/support/play_captions.py
-# thorough-needs: deps-browser mutants/raft/05-*.so mutants/raft/09-*.so mutants/raft/10-*.so mutants/kv/09-*.so
-# thorough-needs: mutants/student/07-*.so mutants/student/08-*.so mutants/student/09-*.so mutants/student/10-*.so
-# thorough-needs: mutants/student/11-*.so mutants/student/12-*.so mutants/student/14-*.so mutants/student/24-*.so
+# needs: deps-browser mutants/raft/05-*.so mutants/raft/09-*.so mutants/raft/10-*.so mutants/kv/09-*.so
+# needs: mutants/student/07-*.so mutants/student/08-*.so mutants/student/09-*.so mutants/student/10-*.so
+# needs: mutants/student/11-*.so mutants/student/12-*.so mutants/student/14-*.so mutants/student/24-*.so
 #
 # Each fact on a page holds in the run at that step, also with buggy code and with services.
 # Needs Chromium. Last line: "N passed, N failed".
@@ -14,7 +15,7 @@ cd "$(dirname "$0")/../.." || exit 2
 root=$PWD
 cd "$scratch" || exit 2
 
-if thorough && needs chromedriver 'the facts on the pages'; then
+if needs chromedriver 'the facts on the pages'; then
     tally /usr/bin/python3 -B "$root/tests/support/page_facts.py" "$lab" 2 40
     tally /usr/bin/python3 -B "$root/tests/support/play_captions.py" "$lab"
 fi

@@ -4,19 +4,20 @@
 // raft_start() has returned for it, and should follow the snapshot. A bug can contradict either, and so can a
 // design that keeps some entries of a snapshot. The server's own reports and applies then decide.
 /* global SOON_US, logInMemory, peersOf */
-/* exported followSaves, savedLog, knownLog, isUnknown, sharedEntry, isSameEntry, isCommitted */
+/* exported followSaves, layoutOf, savedLog, knownLog, isUnknown, sharedEntry, isSameEntry, isCommitted */
 
 // How an item continues the log before it. An empty entry takes no index, and one whose command is unknown may.
 //   place    of the last entry with a known command, from 0; NaN: it is not known
 //   unread   the entries with unknown commands since then, and `leading` those before the first known one
 //   taken    the index at place 0, according to raft_start()
+//   strays   a later entry is not where raft_start() has put it, by a bug or because the save is a journal
 function extendedLayout(before, [, [, command], , index]) {
     if (command <= 0) return command ? {...before, unread: before.unread + 1} : before;
 
     const next = before.place + 1, told = index ? index - before.taken : NaN;
     const place = !next || !before.unread ? next : told >= next && told <= next + before.unread ? told : NaN;
     return {root: before.root, leading: next ? before.leading : before.unread, unread: 0, place,
-            taken: before.taken ?? (index ? index - place : undefined)};
+            taken: before.taken ?? (index ? index - place : undefined), strays: before.strays || Math.abs(told - place) > 0};
 }
 
 // A large page lacks the beginning of a long log, which then counts as unread.
@@ -65,21 +66,24 @@ function entriesFrom(run, save, first, enough) {
     return entries.reverse();
 }
 
+function endsAsReported(run, {entry, reported}, first) {
+    const {place, unread} = layoutOf(run, entry);
+    return reported >= first + place && reported <= first + place + unread;
+}
+
 // The index of the first known entry in an era's logs; NaN: the run does not tell.
 function firstIndexOf(run, {saves, applies}) {
-    const {snapshot} = saves[0], {taken, leading} = layoutOf(run, saves.findLast(save => layoutOf(run, save.entry).taken)?.entry ?? saves.at(-1).entry);
+    const layouts = saves.map(save => layoutOf(run, save.entry)), {snapshot} = saves[0];
+    const {taken, leading} = layouts.findLast(layout => layout.taken) ?? layouts.at(-1);
     const follows = !leading ? snapshot + 1 : leading < Infinity && taken > snapshot && taken <= snapshot + 1 + leading ? taken : NaN;
     const candidates = [...new Set([taken, follows])].filter(index => index > 0);
     if (taken === follows && !snapshot) return taken;
 
-    const endsAsReported = ({entry, reported}) => first => {
-        const {place, unread} = layoutOf(run, entry);
-        return reported >= first + place && reported <= first + place + unread;
-    };
     const holdsApplied = ({old, index, command}) => first =>
         entriesFrom(run, old.save, first, entry => entry.index <= index).some(entry => entry.index === index && entry.command === command);
     // The latest witness counts most. The first apply may have left the log before that was trimmed.
-    const witnesses = [...applies.slice(1).map(holdsApplied), ...saves.filter(save => save.reported >= 0).map(endsAsReported)];
+    const witnesses = [...applies.slice(1).map(holdsApplied),
+                       ...saves.filter(save => save.reported >= 0).map(save => first => endsAsReported(run, save, first))];
     const decisive = witnesses.findLast(fits => candidates.filter(fits).length === 1);
 
     return decisive ? candidates.find(decisive) : !witnesses.length && follows > 0 && candidates.length === 1 ? follows : NaN;
@@ -94,13 +98,13 @@ const isUnknown = ({unknown}, index) => unknown.some(([from, to]) => index >= fr
 // It may lack the entries before the last one that is `enough`.
 function savedLog(run, save, enough = () => false) {
     if (!save) return NO_LOG;
-    const {place, unread, leading} = layoutOf(run, save.entry), {era, snapshot} = save;
+    const {place, unread, leading, strays} = layoutOf(run, save.entry), {era, snapshot} = save;
     const most = end => Math.min(end, save.reported ?? Infinity);
     if (place < 0) return {entries: [], unknown: unread ? [[snapshot + 1, most(snapshot + unread)]] : []};
 
     era.first = era.first ?? firstIndexOf(run, era);
     const entries = entriesFrom(run, save, era.first, enough), last = entries.at(-1)?.index;
-    if (!entries.length) return UNKNOWN_LOG;
+    if (!entries.length || strays && !endsAsReported(run, save, era.first)) return UNKNOWN_LOG;
 
     const holes = entries.slice(1).map((entry, i) => [entries[i].index + 1, entry.index - 1]);
     const spans = [[Math.max(era.first - leading, 1), era.first - 1], ...holes, [last + 1, most(place >= 0 ? last + unread : Infinity)]];

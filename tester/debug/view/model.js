@@ -353,12 +353,13 @@ function followSteps(run) {
 
 // Saved bytes count as a log if an entry agrees with a result of raft_start(). A run may end
 // before there is such a result, and then an entry with the term of its leader suffices.
-function hasSavedLogs({events, items}) {
+function hasSavedLogs(run) {
+    const {events, items} = run;
     const hasResult = events.some(event => event.kind === 'submit' && event.index);
     const leaders = new Set(events.filter(event => event.role === 'leader').map(({lane, term}) => `${lane} ${term}`));
     return events.some(({entry, lane}) => {
-        const [, [term, command] = [], , index] = items.get(entry) ?? [];
-        return index || !hasResult && command > 0 && leaders.has(`${lane} ${term}`);
+        const [, [term, command] = []] = items.get(entry) ?? [];
+        return entry && layoutOf(run, entry).taken || !hasResult && command > 0 && leaders.has(`${lane} ${term}`);
     });
 }
 
@@ -376,10 +377,10 @@ function readRun(data) {
     run.events.forEach((event, id) => event.id = id);
     run.hasRaft = !kindOf(run, run.servers - 1);
     run.hasOperations = run.events.some(event => event.operation);
-    run.hasLogs = hasSavedLogs(run);
     followGroups(run);
     followServers(run);
     followSaves(run);
+    run.hasLogs = hasSavedLogs(run);
     followSteps(run);
     followLinks(run);
     followRetries(run);

@@ -221,7 +221,7 @@ function isNews(run, event) {
     case 'message':
         return event.arrived !== undefined || event.struck;
     case 'save':
-        return event.entry !== old.save?.entry;
+        return run.hasLogs && event.entry !== old.save?.entry;
     case 'fault':
         if (event.name === 'links') return !event.value || !!run.scenario;
         return event.name === 'start' ? event.value > 1

@@ -34,8 +34,8 @@ static const struct {
      "f:3: a key appears twice in one object: delete one"},
     {HEAD "\"stepps\": []}",
      "f:2: stepps: there is no such key; the keys here are: format, title, "
-     "lab, like, servers, groups, clerks, voters, first_groups, seed, seeds, "
-     "test_seed, rotation, policy, network, drops, unreachable, "
+     "lab, like, servers, names, groups, clerks, voters, first_groups, seed, "
+     "seeds, test_seed, rotation, policy, network, drops, unreachable, "
      "watch_saves, watch_silences, no_snapshots, draw_snapshots, "
      "draw_delay_ms, "
      "snapshot_every, service, max_raft_state, steps, then_ms, breaks, "

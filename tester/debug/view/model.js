@@ -90,33 +90,6 @@ function fieldsOf(run, item) {
     return formOf(run, item).names.map((name, i) => [name, values[i]]);
 }
 
-// A saved log, from its end back to an entry that is `enough`. An entry whose
-// index no raft_start() has told gets it from its neighbours.
-function logOf(run, save, enough = () => false) {
-    const log = [];
-    let item = run.items.get(save?.entry);
-    for (; item?.[1]; item = run.items.get(item[2])) {
-        const [number, [term, command], , index] = item;
-        if (command) log.push({number, term, command, index});
-        if (command && index && enough(log.at(-1))) break;
-    }
-    log.reverse();
-    const known = log.findIndex(entry => entry.index);
-    let index = known < 0 ? save?.snapshot : log[known].index - known - 1;
-    for (const entry of log) index = entry.index ||= index + 1;
-    return log;
-}
-
-// The last item that two saved logs share. An entry has a higher number than
-// the one before it.
-function sharedEntry(run, a, b) {
-    while (a && b && a !== b) {
-        if (a > b) a = run.items.get(a)?.[2];
-        else b = run.items.get(b)?.[2];
-    }
-    return a && b;
-}
-
 // The microseconds on a server's monotonic clock, which starts at one hour and may be stopped.
 function clockAt(run, lane, at) {
     const changes = run.clocks[lane] ?? [], last = changes[search(changes, at)] ?? {at: 0, rate: 1, shows: 3600e6};
@@ -162,15 +135,15 @@ function readEvents(run) {
 // What an event changes of a server; undefined: nothing.
 function changeOf(run, event, lane, old) {
     const {kind, role, term, commit, last, name, value} = event;
-    if (kind === 'state') return {role, term, commit, last};
+    if (kind === 'state') return {role, term, commit, last, isFresh: false};
     if (kind === 'save') return {save: event, leftOut: false};
-    if (kind === 'gap') return {save: undefined, applied: undefined, leftOut: true};
+    if (kind === 'gap') return {save: undefined, applied: undefined, leftOut: true, isAfterGap: true};
     if (kind === 'apply') return {applied: event};
     if (kind !== 'fault') return undefined;
     const side = i => value >> i & 1;
     switch (name) {
     case 'start':
-        return {role: 'follower', commit: -1, applied: undefined};
+        return {role: 'follower', commit: -1, applied: undefined, startedAt: event.at, isFresh: true};
     case 'crash': case 'exit': case 'shut_down': case 'kill':
         return {role: 'down', commit: -1, applied: undefined, paused: false};
     case 'disconnect':
@@ -190,6 +163,12 @@ function changeOf(run, event, lane, old) {
     }
 }
 
+// A server that starts may have lost its term, as its first report shows at once.
+function withRestoredTerm(state, ...next) {
+    const report = next.find(other => other && !other.isFresh && other.at - state.at < SOON_US);
+    return report ? {...state, term: report.term} : state;
+}
+
 // Each server's states in time, and the spans in which its lane looks the same.
 function followServers(run) {
     const first = {at: -1, id: -1, role: 'down', term: 0, commit: -1};
@@ -203,6 +182,7 @@ function followServers(run) {
             states.push({...old, ...change, at: event.at, id: event.id});
         });
     }
+    run.states = run.states.map(states => states.map((state, i) => state.isFresh ? withRestoredTerm(state, states[i + 1], states[i + 2]) : state));
     const spans = look => run.states.map(states => states
         .filter((state, i) => i > 0 && look(state) !== look(states[i - 1]))
         .map((state, i, all) => ({...state, until: all[i + 1]?.at ?? run.end})));
@@ -373,12 +353,13 @@ function followSteps(run) {
 
 // Saved bytes count as a log if an entry agrees with a result of raft_start(). A run may end
 // before there is such a result, and then an entry with the term of its leader suffices.
-function hasSavedLogs({events, items}) {
+function hasSavedLogs(run) {
+    const {events, items} = run;
     const hasResult = events.some(event => event.kind === 'submit' && event.index);
     const leaders = new Set(events.filter(event => event.role === 'leader').map(({lane, term}) => `${lane} ${term}`));
     return events.some(({entry, lane}) => {
-        const [, [term, command] = [], , index] = items.get(entry) ?? [];
-        return index || !hasResult && command > 0 && leaders.has(`${lane} ${term}`);
+        const [, [term, command] = []] = items.get(entry) ?? [];
+        return entry && layoutOf(run, entry).taken || !hasResult && command > 0 && leaders.has(`${lane} ${term}`);
     });
 }
 
@@ -387,6 +368,8 @@ function readRun(data) {
         Object.entries(data).map(([name, value]) => [name, utf8(value)]));
     run.items = new Map(data.items.map(item => [item[0], item]));
     run.scenario &&= JSON.parse(run.scenario);
+    run.serverNames = run.scenario?.names?.split(' ') ?? [];
+    run.steps &&= run.steps.map(text => withNames(run, text));
     run.failed = !['pass', 'not applicable', 'linearizable'].includes(run.verdict);
     run.clocks = [];
     run.kinds = [];
@@ -394,9 +377,10 @@ function readRun(data) {
     run.events.forEach((event, id) => event.id = id);
     run.hasRaft = !kindOf(run, run.servers - 1);
     run.hasOperations = run.events.some(event => event.operation);
-    run.hasLogs = hasSavedLogs(run);
     followGroups(run);
     followServers(run);
+    followSaves(run);
+    run.hasLogs = hasSavedLogs(run);
     followSteps(run);
     followLinks(run);
     followRetries(run);

@@ -10,17 +10,26 @@ function timeText(run, at, digits = 3) {
     return run.servers ? (at / 1e6).toFixed(digits) : String(at);
 }
 
+// A scenario may name its servers, as the paper's figures do.
+const nameOf = (run, server) => run.serverNames[server] || `${server}`;
+
 function hostName(run, lane) {
-    return lane < run.servers ? `server ${lane}` : `clerk ${lane - run.servers}`;
+    return lane < run.servers ? run.serverNames[lane] || `server ${lane}` : `clerk ${lane - run.servers}`;
+}
+
+// A text about "server 0" or "servers 1, 2 and 3", with those names.
+function withNames(run, text) {
+    return !run.serverNames.length ? text : text.replace(/\b[Ss]erver(?: (\d)|s (\d(?:(?:, | and | or )\d)+))\b/g,
+        (all, one, several) => (one ?? several).replace(/\d/g, server => hostName(run, +server)));
 }
 
 function commandName(run, command) {
     return run.names.get(command) ?? (command > 0 ? 'c' + command : 'no-op');
 }
 
-// A text of the tester, with the names that the scenario has for commands.
+// A text of the tester, with the names that the scenario has for commands and servers.
 function renamed(run, text) {
-    return text.replace(/\bc(\d+)\b/g, (all, n) => run.names.get(+n) ?? all);
+    return withNames(run, text).replace(/\bc(\d+)\b/g, (all, n) => run.names.get(+n) ?? all);
 }
 
 function commandsText(run, commands, count = commands.length) {
@@ -88,16 +97,14 @@ function lateReplySentence(run, event) {
 function commitSentence(run, event) {
     const {commit, role, lane, term} = event, peers = peersOf(run, lane);
     const states = peers.map(peer => stateAt(run, peer, event));
-    const entries = role !== 'leader' ? [] : states.map(({save}) =>
-        logOf(run, save, entry => entry.index <= commit).find(entry => entry.index === commit));
-    const entry = entries[peers.indexOf(lane)];
-    if (!entry) return `commits up to index ${commit}`;
+    const logs = role !== 'leader' ? [] : states.map(({save}) => savedLog(run, save, entry => entry.index <= commit));
+    const entries = logs.map(log => log.entries.find(entry => entry.index === commit)), entry = entries[peers.indexOf(lane)];
+    if (!entry || appliesOther(run, lane, entry)) return `commits up to index ${commit}`;
     if (run.brief) return `commits index ${commit} in term ${term}`;
-    const copies = states.filter(({save}, i) =>
-        entries[i]?.term === entry.term || save?.snapshot >= commit).length;
+    const copies = states.filter(({save}, i) => entries[i] ? isSameEntry(entries[i], entry) : save?.snapshot >= commit).length;
     return `commits index ${commit} in term ${term}: ` +
         `${commandName(run, entry.command)}, of term ${entry.term}` +
-        (states.some(state => state.leftOut) ? ''
+        (states.some((state, i) => state.leftOut || isUnknown(logs[i], commit)) ? ''
             : `, saved on ${copies} of ${peers.length} servers`);
 }
 
@@ -119,22 +126,28 @@ function stateSentence(run, event) {
         : `now has a log that ends at index ${event.last}`;
 }
 
+// How a save changes the saved log: {gone, added, now}, where `now` may lack its beginning. undefined: that is not known.
+function changeOfLog(run, save) {
+    const before = save.old.save, shared = before?.era === save.era ? sharedEntry(run, before.entry, save.entry) : 0;
+    const [old, now] = [before, save].map(of => savedLog(run, of, entry => entry.number <= shared));
+    const lacking = (log, other) => {
+        const entries = new Map(other.entries.map(entry => [entry.index, entry]));
+        return log.entries.filter(entry => !entries.has(entry.index) || !isSameEntry(entries.get(entry.index), entry));
+    };
+    const gone = lacking(old, now), added = lacking(now, old);
+    const isKnown = !save.old.leftOut && !gone.some(({index}) => isUnknown(now, index)) && !added.some(({index}) => isUnknown(old, index));
+    return isKnown ? {gone, added, now: now.entries} : undefined;
+}
+
 function saveSentence(run, save) {
-    const before = save.old.save, plain = `saves its state (${save.bytes} bytes)`;
-    if (save.old.leftOut) return plain;
-    if (save.snapshot !== (before?.snapshot ?? 0)) {
+    const plain = `saves its state (${save.bytes} bytes)`;
+    if (!save.old.leftOut && save.snapshot !== (save.old.save?.snapshot ?? 0)) {
         return save.snapshot ? `saves a snapshot up to index ${save.snapshot}`
             : 'saves either no snapshot, or one that did not come from raft_snapshot()';
     }
-    const shared = sharedEntry(run, before?.entry, save.entry);
-    const [old, now] = [before, save].map(of => logOf(run, of, entry => entry.number <= shared));
-    const lacking = (log, other) => {
-        const terms = new Map(other.map(entry => [entry.index, entry.term]));
-        return log.filter(entry => terms.get(entry.index) !== entry.term);
-    };
+    const {gone = [], added = [], now} = changeOfLog(run, save) ?? {};
     const names = log => commandsText(run, log.map(entry => entry.command));
-    const gone = lacking(old, now), added = lacking(now, old);
-    if (gone[0]?.index < now[0]?.index) {
+    if (gone.length && gone[0].index < now[0]?.index) {
         return `saves its log from index ${now[0].index} on` +
             (save.snapshot < now[0].index - 1 ? ', but no snapshot of what is before' : '');
     }
@@ -149,7 +162,7 @@ function faultSentence(run, event) {
     const {name, words, value, lane, isSentence} = event, who = hostName(run, lane);
     if (name === 'links') return linksSentence(run, event);
     if (name === 'raft_read') return `${who} answers a read with index ${value}`;
-    return isSentence ? words : `${lane < 0 ? 'the test' : who}: ${words}`;
+    return isSentence ? withNames(run, words) : `${lane < 0 ? 'the test' : who}: ${words}`;
 }
 
 function operationSentence(run, op) {
@@ -208,7 +221,7 @@ function isNews(run, event) {
     case 'message':
         return event.arrived !== undefined || event.struck;
     case 'save':
-        return event.entry !== old.save?.entry;
+        return run.hasLogs && event.entry !== old.save?.entry;
     case 'fault':
         if (event.name === 'links') return !event.value || !!run.scenario;
         return event.name === 'start' ? event.value > 1

@@ -1,7 +1,7 @@
 // variables.js - the solution's own variables at a time, and the writes of one of them.
 // A cell is one variable, or one element of an array, on one server. Names and values
 // come from untrusted code, and html() inserts them as text.
-/* global SOON_US, capitalized, clockAt, html, search, timeText, renamed */
+/* global SOON_US, capitalized, clockAt, html, search, timeText, renamed, hostName, nameOf */
 /* exported variablesPanel, spanAtCursor, toggleCell, logInMemory */
 
 const ELEMENTS_SHOWN = 9, CHANGES_SHOWN = 8, WRITES_SHOWN = 60;
@@ -23,7 +23,7 @@ function cellsOf(run) {
     if (run.cells) return run.cells;
     const {names, writes} = run.variables, byKey = new Map(), rows = names.map(() => run.states.map(() => []));
     writes.forEach(([, server, name, , , , ...indexes], number) => {
-        const key = `${server},${name},${indexes}`;
+        const key = `${server},${names[name]},${indexes}`; // a name has another number in the next run
         if (!byKey.has(key)) {
             byKey.set(key, {key, server, name, indexes, writes: []});
             rows[name][server]?.push(byKey.get(key));
@@ -50,21 +50,18 @@ function cellName({variables}, {name, indexes}) {
 
 // ---- The log ----
 
-// Entries as logOf() returns them. A slot of the array need not be the index of its entry,
-// so that comes from a command that a leader has taken.
+// The slots of the array that hold a known command, each with the index at which a leader has taken that.
 function logInMemory(run, server, at) {
     const {command, term, length, adds} = run.variables.log, {rows, submits} = cellsOf(run);
     const value = cell => cell && valueAt(run, cell, at);
     const used = length < 0 ? Infinity : +value(rows[length][server][0]) + adds;
     const terms = new Map(rows[term]?.[server].map(cell => [cell.indexes[0], +value(cell)]));
-    const log = rows[command][server].filter(cell => cell.indexes[0] < used && value(cell)).flatMap(cell => {
+    return rows[command][server].filter(cell => cell.indexes[0] < used && value(cell)).flatMap(cell => {
         const [slot] = cell.indexes, number = +/^c(\d+)$/.exec(value(cell))?.[1];
         const taken = submits.findLast(event => event.command === number && event.at <= at &&
                                                   (term < 0 || event.term === terms.get(slot)));
-        return number ? {slot, command: number, term: terms.get(slot) ?? taken?.term, index: taken?.index} : [];
+        return number ? {slot, command: number, term: terms.get(slot) ?? taken?.term, taken: taken?.index} : [];
     });
-    const known = log.find(entry => entry.index);
-    return log.filter(() => known).map(entry => ({...entry, index: entry.index ?? known.index + entry.slot - known.slot}));
 }
 
 // ---- The table ----
@@ -130,7 +127,7 @@ function changesLine(run, table, at) {
     const button = ({row}) => {
         const [{cell}] = row, servers = new Set(row.map(element => element.cell.server));
         const name = row.length > 1 ? run.variables.names[cell.name] : cellName(run, cell);
-        return valueButton(run, row[0], `${name} on ${servers.size > 1 && servers.size === table[0].length ? 'all' : [...servers].join(', ')}`);
+        return valueButton(run, row[0], `${name} on ${servers.size > 1 && servers.size === table[0].length ? 'all' : [...servers].map(server => nameOf(run, server)).join(', ')}`);
     };
     return html('p', {class: 'changes'},
         html('span', {class: 'faint'}, changes.length ? 'Just changed: ' : 'Nothing has just changed. Click a value to see its writes.'),
@@ -152,7 +149,7 @@ function writesOf(run, cell, at) {
     };
     const shown = cell.writes.slice(first, first + WRITES_SHOWN);
     return html('div', {class: 'writes'},
-        html('h2', {}, `The writes of ${cellName(run, cell)} on server ${cell.server}`,
+        html('h2', {}, `The writes of ${cellName(run, cell)} on ${hostName(run, cell.server)}`,
              shown.length < cell.writes.length && ` (${shown.length} of ${cell.writes.length})`),
         html('ol', {}, shown.map(item)));
 }
@@ -175,7 +172,7 @@ function variablesPanel(run, span) {
     return [
         changesLine(run, table, span.at),
         html('div', {}, html('table', {},
-            html('thead', {}, html('tr', {}, html('td', {}), servers.map(server => html('th', {}, `server ${server}`)))),
+            html('thead', {}, html('tr', {}, html('td', {}), servers.map(server => html('th', {}, hostName(run, server))))),
             html('tbody', {}, order.map((name, i) => html('tr', {}, html('th', {}, names[name]),
                 table[i].map(elements => html('td', {}, valuesOf(run, elements)))))))),
         cell && writesOf(run, cell, span.at), remark(note)];

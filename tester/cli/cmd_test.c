@@ -13,6 +13,7 @@
 #include "tester/run/report/passes.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_replay.h"
+#include "tester/run/report/rules.h"
 #include "tester/suite/closing.h"
 #include "tester/suite/second_runs.h"
 #include "tester/suite/step_list.h"
@@ -190,7 +191,7 @@ static void repeat_headline(const struct suite *suite)
         if (findings_mistake(failure->findings)) {
             printf("  mistake: %s\n", failure->findings->step);
         }
-        printf("  %s%s%.*s\n", failure->rule,
+        printf("  %s%s%.*s\n", rule_as_broken(failure->rule).text,
                failure->rule[0] != '\0' ? ": " : "",
                (int)strcspn(failure->what, "\n"), failure->what);
 

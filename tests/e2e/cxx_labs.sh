@@ -85,7 +85,7 @@ holds 'a course is made' "$lab" new --course course
 holds 'with a lab' "$lab" new --lab sample course
 mkdir -p own/more
 cp course/labs/sample/sample.c own/sample.cpp
-shows 1 '^  sample tickets rise: ' test sample --course course --impl own
+shows 1 '^  breaks "sample tickets rise": ' test sample --course course --impl own
 
 # The list is in C, and the handler in C++. Only the macros lead to their folder.
 cat >own/state.hpp <<'END'

@@ -18,14 +18,14 @@ rafts=(TestEpisode{WholeLogs,One,Two,Three,Four,Five})
 shows 0 '^75 passed, 0 failed' test episodes --seeds 5 --policy mixed --verify -j 1
 shows 0 '^30 passed, 0 failed' test "${rafts[@]}" --seeds 5 --judge -j 1 --impl $compact
 
-shows 1 '^  an election after a silence: ' test TestEpisodeThree --seeds 100 --fail-fast -j 1 --impl $waits
+shows 1 '^  breaks "an election after a silence": ' test TestEpisodeThree --seeds 100 --fail-fast -j 1 --impl $waits
 shows 1 '^shrunk to [1-5] steps? with 3 servers' shrink -o "$file" -j 1 --seconds 3600
 json_has "$file" '.watch_silences and .breaks.rule == "an election after a silence"'
 holds "the story has a picture" test -s "$scratch/s.html"
-shows 1 '^  an election after a silence: ' run "$file" --impl $waits
+shows 1 '^  breaks "an election after a silence": ' run "$file" --impl $waits
 shows 0 '^5 passed, 0 failed' run "$file" --seeds 5 --impl $compact
 jq 'del(.watch_silences)' "$file" >"$scratch/unwatched.json"
-shows 1 '^  an election after a silence: ' run "$scratch/unwatched.json" --impl $waits
+shows 1 '^  breaks "an election after a silence": ' run "$scratch/unwatched.json" --impl $waits
 shows 0 '^1 passed, 0 failed' run "$scratch/unwatched.json" --impl $waits --require-optional
 
 thorough || facts_exit

@@ -42,7 +42,7 @@ own=(hunt --course course --lab sample)
 # No solution passes TestUnlucky, so "shows" must not play its scenario on the reference.
 expect 1 '^3 findings in 9 runs' "$lab" "${own[@]}" --impl forgetful --seeds 3 -j 1 --shrink-seconds 3600 -o all --junit all.xml
 has '^finding 1: sample tickets rise .SAMPL1.$'
-has '^finding .: is lucky .A/B.$'
+has '^finding .: breaks "is lucky" .A/B.$'
 has '^finding .: the test broke down'
 holds 'JUnit has the failures' grep -q 'tests="3" failures="3"' all.xml
 holds 'the picture is a page' grep -qi '<html' all/1-SAMPL1.html

@@ -100,7 +100,7 @@ for seed in "${seeds[@]}"; do
 done
 expect 0 '^open.c$' ls h/raftlab/labs/abd/tests
 expect 2 'TestAbdBasic, seed 1: fail \(ABD2\)' make -s -C h/abd next
-has '^  majority stores: '
+has '^  breaks "majority stores": '
 expect 0 'the writer does not wait' make -s -C h/abd explain clean
 
 # ---- The search finds what the staff add ----

@@ -26,7 +26,7 @@ has '^ +12.5 eighths$'
 json_has right.json '[.tests[].figures | values] == [{eighths: 12.5}]'
 shows 0 '^5 passed, 0 failed' test stalled --course cs --seeds 5 --policy stall --judge
 for name in Slow WaitsForPeer SlowAfterPause; do
-    shows 1 '^  in time: server 0 has not answered Run within 20 ms' test Test$name --course cs --seeds 5 --no-diagnosis
+    shows 1 '^  breaks "in time": server 0 has not answered Run within 20 ms' test Test$name --course cs --seeds 5 --no-diagnosis
     has '^0 passed, 5 failed'
 done
 shows 1 '^deadlock ' test stuck --course cs --no-diagnosis

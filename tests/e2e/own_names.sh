@@ -54,19 +54,19 @@ has '^part second +5 of +5'
 shows 0 "^TestEpisodeTwo .* the course's own" list TestEpisodeTwo --course old --lab raft
 shows 0 '^1 passed' test WORKLOAD --course old
 shows 0 '^1 passed' test TestInitialElection2A --course old
-shows 1 '^  leaked threads: one stays' test TestWorkloadOwnRSM --course old
+shows 1 '^  breaks "leaked threads": one stays' test TestWorkloadOwnRSM --course old
 has 'explain OWN1'
 shows 0 '^OWN1 leaked threads' explain leaked threads --course old
 shows 0 '^W110 built-in leaked threads' explain W110 --course old
 
 # Each of two rules with the same name and code is blamed for its own failures.
 skeleton=$root/course/labs/raft/raft.c
-shows 1 '^  one leader: none' test TestOwnLeader --course old --tape own.tape
+shows 1 '^  breaks "one leader": none' test TestOwnLeader --course old --tape own.tape
 has 'explain E301'
-shows 1 '^  one leader: none' replay own.tape --course old
-shows 1 '^  built-in one leader: ' test TestInitialElection2A --course old --impl "$skeleton" --tape built-in.tape
+shows 1 '^  breaks "one leader": none' replay own.tape --course old
+shows 1 '^  breaks "built-in one leader": ' test TestInitialElection2A --course old --impl "$skeleton" --tape built-in.tape
 has 'explain RL-E301'
-shows 1 '^  built-in one leader: ' replay built-in.tape --course old --impl "$skeleton"
+shows 1 '^  breaks "built-in one leader": ' replay built-in.tape --course old --impl "$skeleton"
 
 # No built-in row takes a course's test by its name or by a pattern. A part inherits
 # settings only if it keeps some of the built-in tests.

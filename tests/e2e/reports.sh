@@ -144,7 +144,7 @@ has '^  assumed: RAFT_NAMES..taken=success'
 # ---- Calls are not elections ----
 
 plant start-is-not-election "$compact"
-shows 1 '^  no leader without a majority: raft_start\(\) claimed that server 1 led in term 4' \
+shows 1 '^  breaks "no leader without a majority": raft_start\(\) claimed that server 1 led in term 4' \
     test TestFailAgree2B --seed 2 --lab-state warn --impl raft.c
 has_no 'became leader'
 

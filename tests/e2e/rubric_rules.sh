@@ -80,7 +80,7 @@ wrong=build/plain/mutants/raft/01-votes-without-comparing-logs.so
 found='.parts = [{name: "s", tests: [{scenario: "found.json", points: 3}]}]'
 scores 0 "$found"
 scores 3 "$found | .parts[0].tests[0].lab_state_warns = true"
-has 'reported state: leader completeness'
+has 'reported state: breaks "leader completeness"'
 
 # This Raft cannot commit, but has no race in the test that it completes.
 wrong=examples/raft/raft.c

@@ -73,7 +73,7 @@ late() {
     tools/mutants/mutant_build.sh tests/mutants/"$1"-*.patch "$scratch/late.so" "${CC:-cc}" "${flags[@]}" -O0
     shows 1 "$2" search --depth 4 --faults 0 "${@:3}" --impl "$scratch/late.so" -o "$scratch/found.json"
 }
-late catalogue/E19 '^fail, terms never go back' --commands 0
+late catalogue/E19 '^fail, breaks "terms never go back"' --commands 0
 late raft/05 'takes a snapshot' --commands 1
 late blind/10 'are delayed'
 

@@ -40,7 +40,7 @@ student() { make -s -C "$mine/$1" "${@:2}" 2>&1; }
 # The ladder reaches a test that allows 10 s before one that would run for 300 s.
 for patch in shard-outbox-not-saved shard-discarded-early; do
     plant shardkv $patch
-    expect 2 '^  every shard answers: a get of key' student shardkv next
+    expect 2 '^  breaks "every shard answers": a get of key' student shardkv next
     has '^    group 2 owns its shard, ., in configuration'
     has '^  observed: clerk . got the reply \{done: false.* to [0-9]{2} calls to server . of group 2; .* Access \{kind: 0'
     has 'calls from server . of group 2 to group 1: Access \{kind: 7'
@@ -52,17 +52,17 @@ expect 2 '^  observed: clerk .* has waited for shardkv_.* since .*; group . owns
     student shardkv test TEST=TestShardConcurrent1 SEEDS=1 ARGS='--time-limit 8'
 
 changed pb 's/^ +answer.ok\) \{/answer.ok \&\& request.kind != APPEND) {/'
-expect 2 '^  service recovers: ' student pb test TEST=TestPBConcurrent SEEDS=5
+expect 2 '^  breaks "service recovers": ' student pb test TEST=TestPBConcurrent SEEDS=5
 has '^  observed: clerk . has waited for pbserver_'
 has '^  observed: clerk . got .*reply.* to [0-9]+ calls to server [1-9]; .* Perform \{'
 changed paxos 's/ck->server = \(ck->server \+ 1\).*/usleep(100000);/'
-expect 2 '^  clerks get answers: ' student paxos test TEST=TestPaxosKVEpisodeThree SEEDS=10
+expect 2 '^  breaks "clerks get answers": ' student paxos test TEST=TestPaxosKVEpisodeThree SEEDS=10
 has '^  observed: clerk . got no reply to [0-9]+ calls to server .; .* Perform \{.* out of reach$'
 
 # ---- The evidence is about what the headline names ----
 
 plant kvraft kv-retry-runs-again
-expect 2 '^  every append once and in order: ' student kvraft test TEST=TestUnreliableOneKey3A SEEDS=1
+expect 2 '^  breaks "every append once and in order": ' student kvraft test TEST=TestUnreliableOneKey3A SEEDS=1
 has '^  observed: that result repeats the piece from clerk_append..k., "x . . y"'
 has "^  observed: its .* $(grep -m 1 -oP 'piece from .*\K"x . . y"' "$out").* delivered to the service at index .* and index "
 plant shardkv shard-served-early

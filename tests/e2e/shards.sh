@@ -35,7 +35,7 @@ for group in 1 2 3; do
 done
 
 # The oracle of each group watches its Rafts.
-shows 1 'no commit without a majority: server ([3-9]|1[01]) ' \
+shows 1 'breaks "no commit without a majority": server ([3-9]|1[01]) ' \
     test TestShardJoinLeave --seeds 5 --verbose \
     --impl build/plain/mutants/raft/03-commits-one-replica-short.so
 

@@ -52,7 +52,7 @@ a_grade_keeps_the_checks_that_the_file_asks_for() {
 the_saved_logs_are_watched_below_a_service() {
     thorough || return
     sed 's/args->last_log_index >= last_index(rf)/true/' "$buggy" >raft.c
-    shows 1 'no committed command is lost: a command was applied' run --lab kvraft --servers 3 --snapshots none \
+    shows 1 'breaks "no committed command is lost": a command was applied' run --lab kvraft --servers 3 --snapshots none \
         --partition follower@2s-5s --crash leader@4900ms --seeds 100 --fail-fast --no-diagnosis --impl raft.c --lab-state=warn
 }
 

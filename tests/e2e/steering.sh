@@ -89,7 +89,7 @@ shows 3 '^not searched: .*server 0 was not elected' \
     search --impl "$scratch/never-elected.so" -o "$scratch/found.json"
 has '^[0-9]+ steps could not be played \(elect [0-9]+'
 # What the trial finds is a finding, although the search had no time for it.
-shows 1 '^fail, no commit without a majority' search --states 1 -o "$scratch/found.json" \
+shows 1 '^fail, breaks "no commit without a majority"' search --states 1 -o "$scratch/found.json" \
     --impl build/plain/mutants/raft/03-commits-one-replica-short.so
 variant never-commits "$scratch/stage.c" 's/copies > rf->config.count \/ 2/false/'
 shows 3 '^not searched: .*no server applied its command' \

@@ -25,7 +25,7 @@ typed() { printf '%s\n' "$@" | student debug; }
 # ---- The picture shows the test's own failure ----
 
 plant '/Followers rule 2/d'
-expect 2 '^  a stable leader: ' student 2A
+expect 2 '^  breaks "a stable leader": ' student 2A
 has_no 'printed|safety rule was broken'
 expect 0 '^not shrunk: .*the whole run' picture
 has_no 'agree'
@@ -116,7 +116,7 @@ expect 0 'server[0-9]: a vote for' sh -c "$(sed -n 's/^to see what[^:]*: //p' "$
 plant 's/lab_state(rf, rf->term, rf->role,/lab_state(rf, rf->term, rf->role == LAB_CANDIDATE ? LAB_LEADER : rf->role,/'
 expect 0 '^60 passed, 0 failed, but a safety rule was broken in [0-9]+ runs' student 2A SEEDS=20
 has 'the test passed, but lab_state\(\) revealed a broken rule'
-expect 2 '^  (election safety|no leader without a majority): ' student replay
+expect 2 '^  (election safety|breaks "no leader without a majority"): ' student replay
 
 # ---- make watch ----
 

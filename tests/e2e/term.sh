@@ -193,7 +193,7 @@ if needs chromium; then
 fi
 
 cp staff/grades/2B/lecture.html "$out"
-has '<b>2 submissions:</b> A test reported &ldquo;agreement'
+has '<b>2 submissions:</b> A test reported: agreement'
 has '<td>TestBasicAgree2B<'
 ! grep -F -e reports/ -f <(sed -nE 's/^[^#|][^|]* ([^ |]{4,}) +\|.*/\1/p' "$root/tests/data/term.txt") "$out"
 fact 'the page for the lecture names nobody' $?

@@ -39,6 +39,6 @@ rejects 'choose it with --lab shardkv1' list shardkv shardkv1
 thorough || facts_exit
 
 # The test waits for a write, which begins with a get. A controller has waited longer.
-shows 1 'a call returns: shardkv1_get of clerk [0-9]+ ' test TestPhasesChange --impl "$mutants"/services/72-*.so
+shows 1 'breaks "a call returns": shardkv1_get of clerk [0-9]+ ' test TestPhasesChange --impl "$mutants"/services/72-*.so
 has "observed: $(grep -om 1 'clerk [0-9]*' "$out") has waited for shardkv1_get"
 facts_end

@@ -18,7 +18,7 @@ build() { holds "$2 is built" tools/mutants/mutant_build.sh tests/mutants/"$2"*.
 build right fullraft-right/queued-writes
 build ignores writes/01
 
-shows 1 '^  no commit without a majority' "${swarm[@]}" --seeds 20 --fail-fast --impl "$scratch/ignores.so"
+shows 1 '^  breaks "no commit without a majority"' "${swarm[@]}" --seeds 20 --fail-fast --impl "$scratch/ignores.so"
 has '^  not checked: the saved state, because the Raft queues its writes'
 shows 0 "$all_pass" "${swarm[@]}" --seeds 3 --judge --impl "$scratch/right.so"
 
@@ -32,7 +32,7 @@ shows 0 '^2 passed, 0 failed$' test TestStrictGapsInSnapshots TestStrictCrashBet
 
 # ---- A scenario, its log and its tape ----
 
-shows 1 '^  no commit without a majority' run $story --impl "$scratch/ignores.so"
+shows 1 '^  breaks "no commit without a majority"' run $story --impl "$scratch/ignores.so"
 shows 0 "$all_pass" run $story --impl $core --log save --tape "$scratch/tape"
 has 'write [0-9]* of server 1 fails'
 has 'server 1 begins write [0-9]*, which is held'

@@ -51,7 +51,7 @@ static void add_findings(struct remarks *all, const struct evidence *evidence)
             evidence_has_mistake(evidence) ? LIES_BESIDE
             : all->count == 0              ? NAMES_CAUSE
                                            : CONCERNS_FAILURE,
-            text_of("  %s: %s%s%s\n", label, note->rule,
+            text_of("  %s: %s%s%s\n", label, rule_as_broken(note->rule).text,
                     note->rule[0] ? ": " : "", note->what),
             NULL);
     }

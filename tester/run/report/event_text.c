@@ -14,6 +14,7 @@
 #include "tester/cluster/oracle/command.h"
 #include "tester/cluster/oracle/oracle_members.h"
 #include "tester/cluster/oracle/oracle_names.h"
+#include "tester/run/report/rules.h"
 
 /* What the log has said last of a server's state. */
 struct known {
@@ -491,7 +492,8 @@ int event_describe(const struct event *event, char *text, size_t size)
                  (double)event->stall.ns / SIM_MS);
         break;
     case EVENT_FAIL:
-        text_put(&to, "the test fails: %s: %.*s", event->fail.rule,
+        text_put(&to, "the test fails: %s: %.*s",
+                 rule_as_broken(event->fail.rule).text,
                  (int)strcspn(event->fail.sentence, "\n"),
                  event->fail.sentence);
         break;

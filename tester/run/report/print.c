@@ -50,8 +50,8 @@ void print_verdict(const struct look *look, enum verdict_kind kind, int width)
 void print_note(const char *before, const struct note *note)
 {
     const struct rule *rule = rule_built_in(note->rule);
-    printf("%s%s%s%s", before, note->rule, note->rule[0] ? ": " : "",
-           note->what);
+    printf("%s%s%s%s", before, rule_as_broken(note->rule).text,
+           note->rule[0] ? ": " : "", note->what);
     if (rule) {
         printf(" (%s)", rule->code);
     }

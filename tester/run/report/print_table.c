@@ -375,9 +375,9 @@ void table_brief(const struct table *table, const struct tally *result)
         cause = text_of("seed %" PRIu64 ": %s", result->detailed->seed,
                         cause_text(result));
     } else if (unsafe) {
-        cause =
-            text_of("seed %" PRIu64 ": %s (%s)", unsafe->seed,
-                    revealed_rule(unsafe)->name, revealed_rule(unsafe)->code);
+        cause = text_of("seed %" PRIu64 ": %s (%s)", unsafe->seed,
+                        rule_as_broken(revealed_rule(unsafe)->name).text,
+                        revealed_rule(unsafe)->code);
     } else if (unfit) {
         cause = text_of("seed %" PRIu64 " is not applicable: %.*s", unfit->seed,
                         (int)strcspn(unfit->failure->what, "\n"),
@@ -421,8 +421,9 @@ void warning_print(const json_t *warning)
     const struct rule *rule = rule_built_in(name);
     printf("warning in %s, seed %s%s%s%s\n  %s%s%s\n",
            member_text(warning, "test"), member_text(warning, "seed"),
-           rule ? " (" : "", rule ? rule->code : "", rule ? "):" : ":", name,
-           name[0] ? ": " : "", member_text(warning, "what"));
+           rule ? " (" : "", rule ? rule->code : "", rule ? "):" : ":",
+           rule_as_broken(name).text, name[0] ? ": " : "",
+           member_text(warning, "what"));
 }
 
 void warnings_print(const json_t *warnings)

@@ -162,7 +162,7 @@ static char *cause_of(const struct verdict *verdict, const struct rule *rule)
                verdict->kind == VERDICT_NOT_JUDGED) {
         place = ""; /* at a time limit, any thread may be running */
     }
-    snprintf(text, sizeof(text), "%s%s%s (%s)", rule->name,
+    snprintf(text, sizeof(text), "%s%s%s (%s)", rule_as_broken(rule->name).text,
              place[0] ? link : "", place, rule->code);
     return clean_copy(text);
 }

@@ -2,6 +2,7 @@
  * Layer: tester/run/report. See rules.h. */
 #include "tester/run/report/rules.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -96,4 +97,17 @@ bool rule_presumes_timing(const char *name)
 bool rule_is_of_form(const char *name)
 {
     return rule_is(rule_built_in(name), FORM);
+}
+
+struct broken_rule rule_as_broken(const char *name)
+{
+    const struct rule *rule = rule_find(name);
+    bool is_built_in = rule && rule < rules + BUILT_IN_COUNT;
+    bool is_claim =
+        is_built_in ? rule_is(rule, CLAIM) : strchr(name, ' ') != NULL;
+
+    struct broken_rule broken;
+    snprintf(broken.text, sizeof(broken.text),
+             is_claim ? "breaks \"%s\"" : "%s", name);
+    return broken;
 }

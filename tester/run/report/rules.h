@@ -33,6 +33,8 @@ enum rule_trait {
                     servers act in time, so long stalls can break it */
     OWN_DEMAND = 64, /* of a scenario's author: it is fair only with exactly the
                         faults of that scenario */
+    CLAIM = 1024,    /* its name says what should be so, rather than naming a
+                        fault or a topic: see rule_as_broken() */
 };
 
 /* What a failure is about. */
@@ -95,6 +97,14 @@ bool rule_presumes_timing(const char *name);
 
 /* Has the built-in rule with this name the trait FORM? */
 bool rule_is_of_form(const char *name);
+
+/* The name of a rule, as a failure or a warning prints it. By itself, a claim
+ * would read as a fact, so it becomes: breaks "no committed command is lost".
+ * A course's name of several words counts as one. "" stays "". */
+struct broken_rule {
+    char text[256];
+};
+struct broken_rule rule_as_broken(const char *name);
 
 /* The rule may be NULL, which has no traits. */
 static inline bool rule_is(const struct rule *rule, enum rule_trait trait)

@@ -98,8 +98,8 @@ char *cause_title(const struct cause *cause)
 {
     const struct rule *rule = cause_rule(cause);
     const char *detail = key_headline(&cause->key);
-    return text_of("%s%s%s (%s)%s%s%s%s%s", rule->name, detail[0] ? " " : "",
-                   detail, rule->code,
+    return text_of("%s%s%s (%s)%s%s%s%s%s", rule_as_broken(rule->name).text,
+                   detail[0] ? " " : "", detail, rule->code,
                    cause->key.after_test ? ", after raft_kill()" : "",
                    cause->feature[0] ? ", with " : "", cause->feature,
                    cause->key.reason[0] ? ": " : "", cause->key.reason);

@@ -10,6 +10,7 @@
 #include "tester/grade/cap.h"
 #include "tester/grade/status.h"
 #include "tester/labs/registry.h"
+#include "tester/run/report/rules.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/text.h"
@@ -196,7 +197,8 @@ static bool set_aside(struct exam *exam, struct mark *mark, double lost_ms,
     if (found) {
         snprintf(why + used, sizeof(why) - (size_t)used,
                  "; before that, a run failed: %s (%s)",
-                 member_text(found, "rule"), member_text(found, "code"));
+                 rule_as_broken(member_text(found, "rule")).text,
+                 member_text(found, "code"));
     }
     sheet_skip(mark, MARK_NOT_RUN, why);
     mark->over_budget = true;

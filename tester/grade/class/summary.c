@@ -12,16 +12,19 @@
 #include "tester/grade/sheet.h"
 #include "tester/grade/status.h"
 #include "tester/run/report/findings.h"
+#include "tester/run/report/rules.h"
 #include "tester/util/text.h"
 
-static const char *reason_of(const json_t *test)
+/* The caller frees the text. */
+static char *reason_of(const json_t *test)
 {
     const json_t *failure = json_object_get(test, "failure");
     const struct mistake_kind *kind =
         findings_kind(json_object_get(failure, "diagnosis"));
-    return kind      ? kind->says
-           : failure ? member_text(failure, "rule")
-                     : member_text(test, "why");
+    return lab_xstrdup(kind ? kind->says
+                       : failure
+                           ? rule_as_broken(member_text(failure, "rule")).text
+                           : member_text(test, "why"));
 }
 
 static const char *start_of_line(const char *text, const char *at)
@@ -112,10 +115,12 @@ static char *note_on_cause(const json_t *report, const json_t *cause)
     const char *name = member_text(cause, "first");
     const json_t *test =
         element_with(json_object_get(report, "tests"), "name", name);
-    return text_of("%s: %s", name,
-                   json_object_get(cause, "code")
+    char *reason = json_object_get(cause, "code")
                        ? reason_of(test)
-                       : member_text(cause, "cause"));
+                       : lab_xstrdup(member_text(cause, "cause"));
+    char *text = text_of("%s: %s", name, reason);
+    free(reason);
+    return text;
 }
 
 /* Corrections, untested parts and the cap come first: without them, the columns
@@ -266,7 +271,9 @@ json_t *summary_of(const json_t *report)
     for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
         if (member_is(row, "verdict", "fail") &&
             json_object_get(row, "failure")) {
-            member_set_text(failed, member_text(row, "name"), reason_of(row));
+            char *reason = reason_of(row);
+            member_set_text(failed, member_text(row, "name"), reason);
+            free(reason);
         }
     }
     troubles_add(summary, report);

@@ -123,9 +123,8 @@ static void write_headline(const struct trouble *trouble, FILE *to)
         fputc(toupper((unsigned char)trouble->kind->says[0]), to);
         format_escaped(trouble->kind->says + 1, to);
     } else {
-        fputs("A test reported &ldquo;", to);
-        format_escaped(trouble->rule->name, to);
-        fputs("&rdquo;", to);
+        fputs("A test reported: ", to);
+        format_escaped(rule_as_broken(trouble->rule->name).text, to);
     }
 }
 
@@ -298,9 +297,8 @@ static void write_anonymous_example(const json_t *example, FILE *to)
                        : "a test",
                    to);
     if (broken) {
-        fputs(". The test then reported &ldquo;", to);
-        format_escaped(broken->name, to);
-        fputs("&rdquo;", to);
+        fputs(". The test then reported: ", to);
+        format_escaped(rule_as_broken(broken->name).text, to);
     }
     fputs(".\n", to);
 }

@@ -29,7 +29,8 @@ char *from_source_build(const struct options *options, char **scratch)
                             .settings.race = options->settings.race,
                             .lines = options->lines,
                             .weak_cage = options->weak_cage,
-                            .own_code = true, /* testing must work everywhere */
+                            /* Testing one's own code must work everywhere. */
+                            .own_code = !options->graded,
                             .quiet = true};
     /* In a folder with several labs, the intake then takes the one meant. */
     if (options->grade.lab && !options->grade.course) {

@@ -71,8 +71,11 @@ struct options {
     const char *log_topics;
     const char *output_path; /* -o; lincheck --html */
     const char *format;      /* view; NULL: html */
-    const char *story;       /* play: the recording to write; NULL: none */
-    bool json;               /* list, lincheck: print JSON */
+    struct { /* view, why: for a reader in another folder; NULL: not given */
+        const char *title, *command;
+    } page;
+    const char *story; /* play: the recording to write; NULL: none */
+    bool json;         /* list, lincheck: print JSON */
     bool no_color;
     bool verbose;   /* all that is known of a failure */
     bool brief;     /* test: end with one failure, on one screen */

@@ -309,6 +309,14 @@ static int task_load(const struct options *options)
     return STATUS_PASSED;
 }
 
+extern const struct command command_why;
+
+/* It draws the picture of a case. */
+static int task_why(const struct options *options)
+{
+    return command_why.run(options);
+}
+
 /* Here SPARE is the number of files to compile. */
 static int task_build(const struct options *options)
 {
@@ -338,7 +346,7 @@ int cmd_task(int argc, char **argv)
     } tasks[] = {
         {"build", "build", task_build},    {"load", "test", task_load},
         {"tests", "test", task_tests},     {"races", "test", task_races},
-        {"search", "search", task_search},
+        {"search", "search", task_search}, {"why", "why", task_why},
     };
     static struct options options;
     argc = take_causes(argc, argv);

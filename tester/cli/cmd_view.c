@@ -5,20 +5,76 @@
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "tester/cluster/tape/json.h"
 #include "tester/debug/view/export.h"
 #include "tester/debug/view/picture.h"
+#include "tester/run/report/print_replay.h"
 #include "tester/run/setup/code_ran.h"
 #include "tester/util/new_file.h"
 #include "tester/util/text.h"
 
 typedef void (*writer)(struct tape *tape, FILE *to);
 
+static const struct options *view_options;
+
+/* Has any code but the reference run? A tape of 0.7 or earlier does not say. */
+static bool has_own_code(const struct tape_head *head)
+{
+    const char *code = head->code_ran ? head->code_ran : "";
+    return !text_begins_with(code, "the reference ") || strstr(code, " on ");
+}
+
+/* A tape has only the names of its plug-in and of the user's code, without
+ * their folders. Returns the path of either here, for the caller to free, or
+ * else NULL. */
+static char *code_at_hand(const struct tape_head *head)
+{
+    const char *plugin = head->impl ? head->impl : "";
+    const char *code = head->code_ran ? head->code_ran : "";
+    const char *layers = strstr(code, " on the ");
+    char *paths[] = {
+        text_of("./%.*s",
+                (int)(layers ? (size_t)(layers - code) : strlen(code)), code),
+        text_of("./%s", plugin),
+        text_of("./build/%s", plugin),
+    };
+    char *found = NULL;
+
+    for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+        if (!found && !text_ends_with(paths[i], "/") &&
+            access(paths[i], R_OK) == 0) {
+            found = paths[i];
+        } else {
+            free(paths[i]);
+        }
+    }
+    return found;
+}
+
+/* The page offers no command that would not work in this folder. */
 static void write_html(struct tape *tape, FILE *to)
 {
-    struct page page = picture_page(tape, NULL, NULL);
+    const struct tape_head *head = tape_head(tape);
+    struct options options = *view_options;
+    char *found = has_own_code(head) ? code_at_hand(head) : NULL;
+    options.impl = options.impl ? options.impl : found;
+
+    char *replay = command_text(&options, "replay", options.names[0], NULL);
+    char *shrink = command_text(&options, "shrink", options.names[0], NULL);
+    struct page page = picture_page(tape, NULL, &options);
+    if (head->driven || (has_own_code(head) && !options.impl)) {
+        page.program = NULL;
+    } else if (!options.page.command) {
+        page.whole.again = replay;
+        page.whole.shrink = shrink;
+    }
     page_write(&page, to);
+
+    free(found);
+    free(replay);
+    free(shrink);
 }
 
 static void write_json(struct tape *tape, FILE *to)
@@ -126,6 +182,7 @@ static int cmd_view(const struct options *options)
         complain("%s", error);
         return STATUS_USAGE;
     }
+    view_options = options;
     bool written = convert(tape, format->write, path);
     if (written && path == beside) {
         print_code(tape_head(tape));
@@ -139,7 +196,11 @@ static const struct option_row option_rows[] =
     OPT_LIST(OPT_OUTPUT("PATH", page_kind, "the file to write",
                         .kind_for = kind_of_format),
              OPT_TEXT("--format", "FORMAT", format,
-                      "html (the default), or one of those above"));
+                      "html (the default), or one of those above"),
+             OPT_TEXT("--impl", "PATH", impl,
+                      "the solution, for the page's commands (default: the "
+                      "tape's, if it is in this folder)"),
+             OPT_ALSO(page_options));
 
 const struct command command_view = {
     .summary = "draw a recorded run, or export it",

@@ -157,6 +157,12 @@ const struct option_row story_options[] =
              OPT_ALSO(branch_option), OPT_ALSO(lines_option),
              OPT_ALSO(jobs_option), OPT_ALSO(run_options));
 
+const struct option_row page_options[] = OPT_LIST(
+    OPT_TEXT("--title", "TEXT", page.title, "the picture's name for the run"),
+    OPT_TEXT("--command", "TEXT", page.command,
+             "the only command that the picture offers, for a reader in "
+             "another folder"));
+
 const struct option_row course_option[] =
     OPT_LIST(OPT_TEXT("--course", "DIR", grade.course,
                       "use the labs, rubrics and key of your course "

@@ -146,8 +146,13 @@ static void explain(const struct journal *trace, uint8_t choice)
     };
     account_write(&account, &inquiry, &facts, &sources, &wanted);
     account_quote(&account, &explanation);
+
+    struct passages passages;
+    passages_open(&passages);
     fit_print(&(struct remarks){.count = 0}, &(struct retold){NULL, 0},
-              &explanation, (struct room){ROWS, WIDTH}, output_open(&output));
+              &explanation, (struct room){ROWS, WIDTH}, &passages);
+    fputs(passages_text(&passages), output_open(&output));
+    passages_close(&passages);
     output_close(&output);
     LAB_ASSERT(terminal_rows(output.text, WIDTH) <= ROWS);
     free(output.text);

@@ -97,6 +97,26 @@ static void quote_item(const struct account *account,
     excerpt_sort(excerpt);
 }
 
+static struct told_turn told_turn_of(const struct facts *facts, uint32_t number)
+{
+    if (number == 0) {
+        return (struct told_turn){.end = 0};
+    }
+
+    const struct turn *turn = turn_at(facts, number);
+    const struct journal_call *call = call_at(facts, turn->call);
+    bool serves = turn->kind == TURN_HANDLER;
+    return (struct told_turn){
+        .begin = turn->at,
+        .end = turn->until,
+        .has_message = turn->call > 0 && (serves || call->has_returned),
+        .is_reply = !serves,
+        .from = call->from,
+        .to = call->to,
+        .sent = call->at,
+    };
+}
+
 void account_quote(const struct account *account, struct explanation *to)
 {
     memcpy(to->heading, account->heading, sizeof(to->heading));
@@ -114,6 +134,7 @@ void account_quote(const struct account *account, struct explanation *to)
             item->order = draft->order;
             item->has_time = draft->at != NEVER;
             item->at = item->has_time ? draft->at : 0;
+            item->turn = told_turn_of(account->facts, draft->aim.turn);
             item->needs_code = draft->needs_code;
             item->is_of_read = draft->read_end > 0;
             memcpy(item->sentence, draft->sentence, sizeof(item->sentence));

@@ -7,6 +7,7 @@
 #include "tester/cluster/harness/steps.h"
 #include "tester/debug/follow/crash_facts.h"
 #include "tester/debug/follow/statements.h"
+#include "tester/debug/view/passages.h"
 
 enum {
     ITEMS_MAX = 40,
@@ -74,7 +75,8 @@ struct item {
     uint32_t order; /* in the run */
     bool has_time;
     uint64_t at;
-    bool needs_code; /* without a quote, its sentence says too little */
+    struct told_turn turn; /* that it quotes; zeros: none */
+    bool needs_code;       /* without a quote, its sentence says too little */
     bool is_of_read; /* its sentence is short, and its code says everything */
     char sentence[SENTENCE_BYTES];
     struct clause second_change; /* goes if its statement gets no row */

@@ -10,16 +10,9 @@
 #include "tester/debug/shrink/breach.h"
 #include "tester/debug/shrink/shrink.h"
 #include "tester/debug/variables/variables.h"
+#include "tester/debug/view/page.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/run/setup/implementation.h"
-
-/* Where the picture of an explained run opens, unless it has a forbidden step.
- */
-struct decisive {
-    sim_ns at;
-    const char *sentence; /* borrowed; NULL: there is no such moment */
-    char quote[400];      /* a statement that ran then, with its place; or "" */
-};
 
 /* Large: not for the stack. A process has one open at a time. */
 struct story {
@@ -37,7 +30,7 @@ struct story {
     bool is_part_studied; /* story_study_part() has filled the next two */
     struct diagnosis part_diagnosis;
     struct variables part_variables;
-    struct decisive decisive; /* of what is left, or else of the whole run */
+    struct page_explanation explanation; /* of the part, if there is one */
     bool any_test;  /* the caller lets a scenario come from another test */
     bool keeps_key; /* the caller knows the scenario by the first failure */
     bool has_tape;  /* STEM.tape was written */

@@ -25,8 +25,9 @@ struct recordable {
     struct implementation lined; /* which is this; path NULL: there is none */
 };
 
-/* Nothing may be recorded in a grade, whose tests may be hidden, or of a
- * reference solution. This does no work yet. */
+/* Nothing may be recorded of a reference solution, nor in a grade, whose tests
+ * may be hidden, unless the grader asks for it with --lines-impl. This does no
+ * work yet. */
 struct recordable recordable_of(const struct options *options,
                                 const struct implementation *impl);
 void recordable_close(struct recordable *solution);

@@ -1,6 +1,6 @@
 // caption.js - the two lines above the ring: the step, and what came of it.
 /* global SOON_US, capitalized, noteOf, questionBefore, isPicture, data, session, sentence, beginsLife, search, hasEnded, html,
-          update, storyNow, storyStep, isTelling, nextTitle, verdictText, lastCommonStep */
+          update, storyNow, storyStep, isTelling, nextTitle, verdictText, lastCommonStep, commandName, callerFirst */
 /* exported showCaption */
 
 // Events that explain a step, with the most important ones first.
@@ -63,19 +63,29 @@ function captionOfStep(moment) {
 }
 
 // The thread that sends a request may only pass on what another has prepared, so name what ran just before, too.
-function placeOfMark({mark_place, mark_at, events, variables}) {
+function placeOfMark({passages, mark_place, mark_at, events, variables}) {
+    if (!mark_place || passages?.some(([kind]) => kind === 'listing')) return '';
+
     const sender = events.find(event => event.method && event.sent === mark_at)?.lane;
     const writes = variables?.writes.filter(([at, server]) => server === sender && at <= mark_at && mark_at - at < SOON_US) ?? [];
     const functions = new Map(variables?.functions);
     const names = [...new Set(writes.flatMap(write => variables.texts[functions.get(write[5])] ?? []))].slice(-3);
-    return !mark_place ? '' : !names.length ? ` In your code: ${mark_place}`
+    return !names.length ? ` In your code: ${callerFirst(mark_place)}.`
         : ` It sent the request in ${mark_place}, just after it had run ${new Intl.ListFormat('en-GB').format(names)}.`;
+}
+
+// A step has its own name for a command that the explanation has numbered.
+function numberText(run, position) {
+    const {steps} = session.scenario, name = steps[position - 1].command;
+    const submit = run.isNumbered && name && run.events.find(event => event.kind === 'submit' && steps[event.step - 1]?.command === name);
+    return submit && !submit.operation ? ` (${name} is ${commandName(run, submit.command)})` : '';
 }
 
 function captionOfEvent({run, cursor}) {
     const {position, scenario, film} = session;
     const last = cursor.kind === 'end' && film.told.findLast(event => !['end', 'step'].includes(event.kind));
-    return [position ? `Step ${position} of ${scenario.steps.length}: ${run.steps[position - 1]}` : 'Press ← and → to move through the events.',
+    return [position ? `Step ${position} of ${scenario.steps.length}: ${run.steps[position - 1]}${numberText(run, position)}`
+                : 'Press ← and → to move through the events.',
             last ? `The run ends here. Its last event: ${sentence(run, last)}.`
                 : asSentence(sentence(run, cursor)) + (cursor.kind === 'mark' ? placeOfMark(run) : '')];
 }
@@ -114,6 +124,5 @@ function showCaption(moment) {
     const choices = question && [1, 2].sort((a, b) => question[a].localeCompare(question[b]));
     update('caption', html('p', {class: 'faint'}, small),
         html('p', {class: question ? 'large asked' : 'large'}, session.compiling ? 'Compiling your code…' : large),
-        isPicture && moment.cursor.kind === 'mark' && moment.run.quote && html('p', {class: 'quote'}, 'This step ran ', html('code', {}, moment.run.quote)),
         question && html('p', {class: 'question'}, choices.map(i => html('button', {'data-guess': i}, question[i]))));
 }

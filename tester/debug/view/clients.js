@@ -49,6 +49,7 @@ function drawClient({run}, {name, text, waits, server}, corner) {
     const scale = isTelling() ? 1 : .8, [width, height] = [CLIENT_WIDTH * scale, CLIENT_HEIGHT * scale];
     const x = (corner % 2 ? 1 : -1) * (stage.right - width / 2 - 4), y = (corner < 2 ? -1 : 1) * (stage.bottom - height / 2 - 4);
     const [x2, y2] = server === undefined ? [x, y] : stagePoint(run, server);
+    stage.taken.push([x, y, width, height]);
     return svg('g', {class: waits ? 'clerk waits' : 'clerk'}, svg('line', {x1: x, y1: y, x2, y2}),
         svg('g', {transform: `translate(${x} ${y}) scale(${scale})`},
             svg('rect', {x: -CLIENT_WIDTH / 2, y: -CLIENT_HEIGHT / 2, width: CLIENT_WIDTH, height: CLIENT_HEIGHT, rx: 6}),

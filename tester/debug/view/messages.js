@@ -1,6 +1,6 @@
 // messages.js - the list of the messages in flight, with their fields.
 /* global session, playback, html, update, gist, fieldsOf, fieldValue, lastingFlow, stepButton, whyNoSteps, byId, legsAt,
-          serverLabel, clerkStates, capitalized, shardsShown */
+          serverLabel, clerkStates, capitalized, shardsShown, isInTurn */
 /* exported describeLeg, legName, stepsOfAll, showMessages, showSent, picked */
 
 const LISTED_MOST = 40; // as in turn.c
@@ -40,13 +40,23 @@ function moveButtons(moment, {from, to, nth}) {
                 button('lose', 'Lose', true));
 }
 
+// The message that a server is handling at the first wrong moment. It is no longer in flight.
+function legsInHand({run, cursor}) {
+    if (!run.in_hand || !isInTurn(run, cursor)) return [];
+
+    const {lane, to, sent, isReply} = run.in_hand;
+    return session.film.legs.filter(leg => leg.isReply === isReply && leg.message.lane === lane && leg.message.to === to &&
+        leg.message.sent === sent && leg.until <= run.turn.end).slice(-1);
+}
+
 function showMessages(moment) {
-    const {run, legs} = moment, held = heldNow();
+    const {run} = moment, held = heldNow(), inHand = legsInHand(moment);
+    const legs = [...inHand, ...moment.legs.filter(leg => !inHand.includes(leg))];
     const item = leg => {
         const {message, isReply, from, to} = leg, {style, title} = describeLeg(run, leg);
         const kept = held.find(({call, isReply}) => `${call} ${isReply}` === leg.call);
         return html('li', {class: legName(leg) === picked.name ? 'picked' : ''},
-            html('div', {}, html('b', {class: style}, `${from} → ${to} ${title}`),
+            html('div', {}, html('b', {class: style}, `${from} → ${to} ${title}`), inHand.includes(leg) && ' (being handled)',
                  fieldsOf(run, isReply ? message.reply : message.request).flatMap(([name, value]) =>
                      [' ', html('span', {class: 'field'}, html('i', {}, name), ' ', fieldValue(run, value))])),
             kept && moveButtons(moment, kept));

@@ -85,6 +85,10 @@ static struct opening opening_of(const struct page_run *run)
                               .ns = head->mistake_ns,
                               .kind = mistake_kind_named(head->mistake_kind),
                               .place = head->mistake_place};
+    if (!opening.kind && run->explanation.sentence) {
+        return (struct opening){.sentence = run->explanation.sentence,
+                                .ns = run->explanation.at};
+    }
     if (!opening.kind) {
         return (struct opening){.sentence = run->mark, .ns = run->mark_ns};
     }
@@ -118,6 +122,29 @@ static void write_opening(const struct opening *opening, FILE *to)
     putc('}', to);
 }
 
+static void write_explanation(const struct page_explanation *explanation,
+                              FILE *to)
+{
+    const struct told_turn *turn = &explanation->turn;
+    if (!explanation->passages) {
+        return;
+    }
+
+    fputs(",\n\"passages\":", to);
+    passages_write(explanation->passages, to);
+    fprintf(to, ",\"isNumbered\":%d", explanation->is_numbered);
+    if (turn->end > 0) {
+        fprintf(to, ",\"turn\":{\"begin\":%" PRIu64 ",\"end\":%" PRIu64 "}",
+                turn->begin, turn->end);
+    }
+    if (turn->has_message) {
+        fprintf(to,
+                ",\"in_hand\":{\"lane\":%d,\"to\":%d,\"sent\":%" PRIu64
+                ",\"isReply\":%d}",
+                turn->from, turn->to, turn->sent, turn->is_reply);
+    }
+}
+
 static void write_head(const struct page *page, const struct page_run *run,
                        FILE *to)
 {
@@ -125,7 +152,7 @@ static void write_head(const struct page *page, const struct page_run *run,
     const char *const texts[][2] = {
         {"program", page->program},
         {"impl_path", page->impl},
-        {"test", head->test},
+        {"test", page->title ? page->title : head->test},
         {"driver", head->driven ? "a program" : NULL},
         {"policy", head->policy},
         {"impl", head->impl},
@@ -138,6 +165,7 @@ static void write_head(const struct page *page, const struct page_run *run,
         {"where", head->where},
         {"places", head->places},
         {"again", run->again},
+        {"shrink", run->shrink},
         {"advice", head->advice},
     };
     fprintf(to,
@@ -171,9 +199,7 @@ static void write_run(const struct page *page, const struct page_run *run,
     }
     write_head(page, run, to);
     write_opening(&opening, to);
-    if (run->quote) {
-        quote_member("quote", run->quote, TEXT_MOST, to);
-    }
+    write_explanation(&run->explanation, to);
     if (sheet.has_clocks || (run->variables && run->variables->note)) {
         size_t tabs = page->shrunk.tape && page->whole.tape ? 2 : 1;
         fputs(",\n\"variables\":", to);

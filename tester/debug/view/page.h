@@ -10,27 +10,40 @@
 
 #include "lincheck/lincheck.h"
 #include "tester/cluster/tape/read.h"
+#include "tester/debug/view/passages.h"
 
 struct findings;  /* tester/cluster/harness/verdict.h */
 struct variables; /* tester/debug/variables/views.h */
+
+/* What `why` has printed about a run. All is borrowed. */
+struct page_explanation {
+    struct passages *passages; /* NULL: the run was not explained */
+    const char *sentence;      /* about its first wrong moment; NULL: none */
+    uint64_t at;               /* that moment, in virtual nanoseconds */
+    struct told_turn turn;     /* in which it lies; zeros: none */
+    bool is_numbered; /* its commands are c1, c2, ..., whatever a step says */
+};
 
 /* One tab of the page. All is borrowed; texts may be NULL. */
 struct page_run {
     struct tape *tape; /* just opened; NULL: no such tab. The tape of a scenario
                           holds its steps, which the page numbers */
     const char *again; /* the command that repeats the run */
-    const char *mark;  /* a sentence on the moment at which the tab opens */
-    uint64_t mark_ns;  /* that moment, in virtual time */
+    const char *shrink; /* and the one that shrinks it */
+    const char *mark;   /* a sentence on the moment at which the tab opens */
+    uint64_t mark_ns;   /* that moment, in virtual time */
     /* The tab opens at its forbidden step instead, or at that of the tape. */
     const struct findings *diagnosis;
-    const char *quote; /* a statement that ran in that step, with its place */
+    struct page_explanation explanation;
     const struct variables *variables; /* of this run; may be NULL */
 };
 
 struct page {
     struct page_run shrunk, whole; /* at least one */
-    const char *program,
-        *impl;             /* as typed, for further commands; may be NULL */
+    const char *title; /* in place of the test's name; may be NULL */
+    /* As they were typed, for further commands. Without a program, the page
+     * offers none. Without a solution, they run the reference. */
+    const char *program, *impl;
     const char *rule_says; /* the broken rule in words; may be NULL */
 };
 

@@ -5,6 +5,12 @@ const data = JSON.parse(byId('data').textContent);
 const isPicture = data.runs.length > 0; // of a run that is over; else the page is a playground
 let view;
 
+// A history from lincheck has no servers, and its callers are no clerks.
+if (isPicture && !data.runs[0].servers) document.querySelector('[data-pane=clerks]').textContent = 'Clients';
+
+// A picture opens with its explanation, if that has more to say than the banner.
+const firstPane = () => !isPicture ? 'held' : data.runs[0].passages?.some(([kind]) => kind !== 'failure') ? 'output' : 'diagram';
+
 // In units of the axis: what can be read at one glance.
 const SPAN_WHOLE = 120, SPAN_FIRST = 60, SPAN_OF_SERVICE = 36, SPAN_LEAST = 2, MOVE_MOST = 150;
 const PHONE_PX = 520; // as in play.css
@@ -41,8 +47,9 @@ function choose() {
     } else {
         setWindow(place - span * .8, span);
     }
-    byId('filter').placeholder = `Filter, as in server:1 ${run.hasRaft ? 'term:3 vote' : 'lost'}`;
+    byId('filter').placeholder = !run.servers ? 'Filter, as in get' : `Filter, as in server:1 ${run.hasRaft ? 'term:3 vote' : 'lost'}`;
     put('hidden', `${run.groups.length ? 'and Raft\'s messages' : run.hasRaft ? 'and heartbeats' : ''} (${run.events.filter(e => e.dull).length})`);
+    byId('dull').parentNode.hidden = !run.servers;
     show();
 }
 

@@ -9,10 +9,9 @@ function shellWord(text) {
 }
 
 function commandLine(run, command, name) {
-    const impl = run.impl_path || './' + run.impl;
-    return [run.program || 'raftlab', command, name, '--seed', run.seed,
+    return [run.program, command, name, '--seed', run.seed,
             ...run.policy === 'random' ? [] : ['--policy', run.policy],
-            ...run.race ? ['--race'] : [], '--impl', impl].map(shellWord).join(' ');
+            ...run.race ? ['--race'] : [], ...run.impl_path ? ['--impl', run.impl_path] : []].map(shellWord).join(' ');
 }
 
 function leftOutText(run) {
@@ -25,21 +24,51 @@ function leftOutText(run) {
 
 const mistakeText = ({mistake}) => mistake && `The mistake: ${mistake.says}. In Raft, ${mistake.rule} (${mistake.where}).`;
 
+// A broken rule becomes visible in a helper that reports or saves, which says less than its callers do.
+const callerFirst = path => path.split(', from ').reverse().join(' → ');
+
+const placeOfEnd = run => run.places || (run.verdict === 'fail' && run.where ? callerFirst(run.where) : run.where);
+
+// ---- The explanation that `why` has printed ----
+
+const passageLines = text => utf8(text).trimEnd().split('\n');
+
+// The caption has the sentence of the mistake.
+const failureLines = ({passages, mark}) => passages.filter(([kind]) => kind === 'failure')
+    .flatMap(([, text]) => passageLines(text)).map(line => line.trim()).filter(line => !(mark && line === `mistake: ${mark}`));
+
+// The lines of the banner, below its heading.
+function endingLines(run, cause) {
+    const place = !run.mistake && placeOfEnd(run);
+    return run.passages ? [mistakeText(run), ...failureLines(run)]
+        : [...[mistakeText(run), cause, run.what].map(text => text && renamed(run, text)), place && `In your code: ${place}`];
+}
+
+function passageElements([kind, text]) {
+    if (kind === 'prose') return passageLines(text).map(line => html('p', {}, line.trim()));
+    return kind === 'listing' ? html('pre', {}, passageLines(text).map(line => html('span', {class: line[0] === '>' ? 'wrong' : ''}, `${line}\n`))) : [];
+}
+
+function commandParagraph(run) {
+    if (run.again) return html('p', {}, html('code', {}, run.again), run.program && !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`);
+    return !run.driver && !run.program && paragraph('faint', 'To get the commands that repeat this run, give view your code with --impl.');
+}
+
 function showReport(run, ruleSays) {
     const report = (title, text, isOpen) => folded(title, text && renamed(run, text), isOpen);
     const clues = run.events.filter(event => event.kind === 'mark' || event.wrong && event.lane >= 0);
     put('clues', clues.length > 0 && html('h2', {}, 'Go to'), clues.slice(0, 4).map(event =>
         html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
              event.kind === 'mark' ? 'where to look first' : sentence(run, event))));
-    put('report', paragraph('', mistakeText(run)), paragraph('', run.failed && run.what && renamed(run, run.what)),
+    put('explanation', run.passages?.flatMap(passageElements));
+    put('report', paragraph('', !run.passages && mistakeText(run)), paragraph('', run.failed && run.what && renamed(run, run.what)),
         paragraph('', run.failed && ruleSays && 'The rule: ' + ruleSays),
-        isPicture && run.seed && (run.again || !run.driver) && html('p', {}, html('code', {}, run.again || commandLine(run, 'replay', run.test)),
-            !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`),
+        isPicture && run.seed && commandParagraph(run),
         paragraph('faint', leftOutText(run)),
         paragraph('faint', run.code_ran && `Code: ${run.code_ran}.`),
         paragraph('faint', run.events.some(event => event.order) && 'Executing the calls in the order #1, #2, … ' +
                   'explains the earlier results. No order also explains the call marked ✕.'),
-        report(run.mistake ? 'Where the run ended' : 'In your code', run.places || run.where, true),
+        report(run.mistake ? 'Where the run ended' : 'In your code', placeOfEnd(run), true),
         report('Details of the failure', run.notes, true),
         report('Warnings, which may be the cause', run.failed && run.advice, true),
         report('What the threads were doing at the end', run.threads,
@@ -108,9 +137,10 @@ function stepsThatDeliver(steps, message) {
 // Questions, each with the command that answers it.
 function whatIfs(run, event) {
     if (!run.scenario) {
-        return run.seed && run.failed && !run.driver && data.runs.length === 1
-            ? [['How can I shrink this run to a few steps?', commandLine(run, 'shrink', run.test)]] : [];
+        return run.failed && !run.driver && run.shrink ? [['How can I shrink this run to a few steps?', run.shrink]] : [];
     }
+    if (!run.program) return [];
+
     const {breaks, minimal, origin, steps, ...rest} = run.scenario;
     const step = steps[event.step - 1];
     return [

@@ -17,6 +17,18 @@ void picture_path(const char *file, const char *ending, char path[PATH_MAX])
     snprintf(path, PATH_MAX, "%.*s.html", (int)stem, file);
 }
 
+void picture_take_options(struct page *page, const struct options *options)
+{
+    page->title = options->page.title;
+    if (options->page.command) {
+        page->whole.again = options->page.command;
+        page->whole.shrink = NULL;
+    } else {
+        page->program = options->program;
+        page->impl = options->impl;
+    }
+}
+
 struct page picture_page(struct tape *tape, const char *again,
                          const struct options *options)
 {
@@ -25,10 +37,11 @@ struct page picture_page(struct tape *tape, const char *again,
     if (!rule && head->verdict) {
         rule = rule_built_in(head->verdict);
     }
-    return (struct page){.whole = {.tape = tape, .again = again},
-                         .program = options ? options->program : NULL,
-                         .impl = options ? options->impl : NULL,
-                         .rule_says = rule ? rule->says : NULL};
+
+    struct page page = {.whole = {.tape = tape, .again = again},
+                        .rule_says = rule ? rule->says : NULL};
+    picture_take_options(&page, options);
+    return page;
 }
 
 struct tape *picture_record(struct runner_job job, const char *impl,

@@ -12,8 +12,12 @@
 /* The page beside a file: its path with ".html" in place of this ending. */
 void picture_path(const char *file, const char *ending, char path[PATH_MAX]);
 
+/* Give a page its title and commands, which it borrows from the options. With
+ * --command, the reader is elsewhere, and the page offers only that. */
+void picture_take_options(struct page *page, const struct options *options);
+
 /* The page of a tape, which borrows the arguments. again: the command that
- * repeats the run; options: those of that command. Both may be NULL. */
+ * repeats the run, or NULL; options: those of that command. */
 struct page picture_page(struct tape *tape, const char *again,
                          const struct options *options);
 

@@ -1,5 +1,5 @@
 /* quote.h - any bytes as a string of JSON or EDN.
- * Layer: tester/debug/view, internal. */
+ * Layer: tester/debug/view. */
 #ifndef TESTER_DEBUG_VIEW_QUOTE_H
 #define TESTER_DEBUG_VIEW_QUOTE_H
 

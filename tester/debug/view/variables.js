@@ -2,7 +2,7 @@
 // A cell is one variable, or one element of an array, on one server. Names and values
 // come from untrusted code, and html() inserts them as text.
 /* global SOON_US, capitalized, clockAt, html, search, timeText, renamed */
-/* exported variablesPanel, spanAtCursor, toggleCell, logInMemory */
+/* exported variablesPanel, spanAtCursor, toggleCell, logInMemory, isInTurn */
 
 const ELEMENTS_SHOWN = 9, CHANGES_SHOWN = 8, WRITES_SHOWN = 60;
 const TIMER_MOST_US = 60e6;
@@ -183,9 +183,14 @@ function variablesPanel(run, span) {
 
 // ---- In a picture ----
 
+// Is this the event at which the picture opens, and does it lie in the turn that the explanation begins with?
+const isInTurn = ({turn}, {kind, at}) => kind === 'mark' && turn?.begin <= at && at <= turn.end + SOON_US;
+
 // A handler writes just after its message has arrived, so an event stands for the whole
 // step of the thread that it begins or lies in.
 function spanAtCursor({run, cursor, told}) {
+    if (isInTurn(run, cursor)) return {since: run.turn.begin - 1, at: run.turn.end};
+
     const server = cursor.kind === 'message' ? cursor.to : cursor.lane, steps = run.variables?.steps ?? [];
     const first = search(steps, cursor.at - 1, ([, end]) => end) + 1;
     const step = steps.slice(first, search(steps, cursor.at + SOON_US, ([, end]) => end) + 1)

@@ -15,8 +15,10 @@
 #include "tester/debug/follow/inquiry.h"
 #include "tester/debug/shrink/retell.h"
 #include "tester/debug/shrink/story.h"
+#include "tester/debug/view/passages.h"
 
 enum { SCREEN_ROWS = 23 }; /* the prompt takes the last row of a terminal */
+enum { USUAL_WIDTH = 80 }; /* the picture shows the screen of this width */
 
 /* Its pointers are borrowed until the evidence is released. */
 struct why_request {
@@ -69,6 +71,11 @@ static inline bool evidence_is_explained(const struct evidence *evidence)
     return evidence->explanation.item_count > 0 ||
            evidence->explanation.conditions.count > 0;
 }
+
+/* Open passages with all that the screen says between its title and its last
+ * lines, which are about files and commands. The caller closes them. */
+void evidence_explain(const struct evidence *evidence, size_t width,
+                      struct passages *to);
 
 /* Print lines that take at most SCREEN_ROWS once they are wrapped at this
  * width, or more with --verbose. Errors are left in the stream. */

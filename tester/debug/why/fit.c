@@ -5,13 +5,11 @@
  * printing the whole page. */
 #include "tester/debug/why/fit.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "tester/debug/why/listing.h"
 #include "tester/util/terminal.h"
-#include "tester/util/text.h"
 
 enum {
     WIDTH_LEAST = 48,
@@ -111,7 +109,7 @@ static size_t sort_shown(const struct page *page, size_t sorted[ITEMS_MAX])
     return count;
 }
 
-static void print_conditions(const struct page *page, FILE *to)
+static void print_conditions(const struct page *page, struct passages *to)
 {
     const struct conditions *all = &page->explanation->conditions;
     const char *heading = "a hint from other seeds or tests, not a proof: "
@@ -119,10 +117,10 @@ static void print_conditions(const struct page *page, FILE *to)
 
     for (size_t i = 0; i < all->count; i++) {
         if (page->has_condition[i]) {
-            fputs(heading, to);
+            fputs(heading, passage_begin(to, PASSAGE_PROSE));
             heading = "";
             listing_print_condition(&all->at[i], all->runs, page->room.width,
-                                    to);
+                                    passage_begin(to, PASSAGE_LISTING));
         }
     }
 }
@@ -162,13 +160,14 @@ static void write_sentence(char to[SENTENCE_BYTES], const struct item *item,
     }
 }
 
-static void print_page(const struct page *page, FILE *to)
+static void print_page(const struct page *page, struct passages *passages)
 {
     const struct explanation *explanation = page->explanation;
     struct listing listing = {.width = page->room.width,
                               .foremost = &explanation->items[0].excerpt.at[0]};
     size_t sorted[ITEMS_MAX], count = sort_shown(page, sorted), next_step = 0;
 
+    FILE *to = passage_begin(passages, PASSAGE_PROSE);
     print_remarks(page, to);
     if (page->has_heading && explanation->heading[0] != '\0' && count > 0) {
         fprintf(to, "%s\n", explanation->heading);
@@ -185,25 +184,26 @@ static void print_page(const struct page *page, FILE *to)
                      (double)item->at / 1e6);
         }
 
+        to = passage_begin(passages, PASSAGE_PROSE);
         print_steps(page, &next_step, item->at, to);
         print_cut(prefix, sentence, 0, (struct room){rows, listing.width}, to);
         fputc('\n', to);
         listing_print(&listing, &item->excerpt, page->items[sorted[i]].chosen,
-                      to);
+                      passage_begin(passages, PASSAGE_LISTING));
     }
-    print_steps(page, &next_step, UINT64_MAX, to);
-    print_conditions(page, to);
+    print_steps(page, &next_step, UINT64_MAX,
+                passage_begin(passages, PASSAGE_PROSE));
+    print_conditions(page, passages);
 }
 
 static size_t rows_of(const struct page *page)
 {
-    char *text = NULL;
-    FILE *to = text_stream(&text, NULL);
-    print_page(page, to);
-    fclose(to);
+    struct passages trial;
+    passages_open(&trial);
+    print_page(page, &trial);
 
-    size_t rows = terminal_rows(text, page->room.width);
-    free(text);
+    size_t rows = terminal_rows(passages_text(&trial), page->room.width);
+    passages_close(&trial);
     return rows;
 }
 
@@ -516,7 +516,7 @@ static void choose(struct page *page)
 
 void fit_print(const struct remarks *remarks, const struct retold *steps,
                const struct explanation *explanation, struct room room,
-               FILE *to)
+               struct passages *to)
 {
     struct page page = {.remarks = remarks,
                         .steps = steps,

@@ -5,6 +5,7 @@
 
 #include "tester/debug/follow/explanation.h"
 #include "tester/debug/shrink/retold.h"
+#include "tester/debug/view/passages.h"
 #include "tester/debug/why/remarks.h"
 
 struct room {
@@ -15,6 +16,6 @@ struct room {
  * the items that fit. */
 void fit_print(const struct remarks *remarks, const struct retold *steps,
                const struct explanation *explanation, struct room room,
-               FILE *to);
+               struct passages *to);
 
 #endif

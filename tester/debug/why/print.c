@@ -9,6 +9,7 @@
 #include "tester/debug/why/fit.h"
 #include "tester/run/report/findings.h"
 #include "tester/run/report/print_replay.h"
+#include "tester/run/report/rules.h"
 #include "tester/run/setup/last_failure.h"
 #include "tester/run/setup/protocol_folder.h"
 #include "tester/util/terminal.h"
@@ -78,8 +79,8 @@ static void print_failure_and_mistakes(const struct evidence *evidence,
 
     char *symptom = NULL;
     FILE *lines = text_stream(&symptom, NULL);
-    fprintf(lines, "  %s%s%.*s\n", verdict->rule, verdict->rule[0] ? ": " : "",
-            (int)first, what);
+    fprintf(lines, "  %s%s%.*s\n", rule_as_broken(verdict->rule).text,
+            verdict->rule[0] ? ": " : "", (int)first, what);
 
     /* The further lines of a mistake in C say how to repair it. */
     bool is_advice = verdict->kind == VERDICT_RACE ||
@@ -114,13 +115,11 @@ static void print_faults(const struct evidence *evidence, FILE *to)
     }
 }
 
-static void print_essentials(const struct evidence *evidence, FILE *to)
+static void print_title(const struct evidence *evidence, FILE *to)
 {
     fprintf(to, "%s, seed %" PRIu64 ": ", evidence->request.test->name,
             evidence->request.options->seed);
     print_heading(evidence, to);
-    print_failure_and_mistakes(evidence, to);
-    print_faults(evidence, to);
 }
 
 /* ---- Further facts -------------------------------------------------------*/
@@ -276,39 +275,35 @@ static size_t print_whole_lines(const char *text, struct room room, FILE *to)
 
 /* Returns the rows that it has taken. */
 static size_t print_fitted(const struct evidence *evidence, struct room room,
-                           FILE *to)
+                           struct passages *to)
 {
     struct remarks remarks = remarks_of(evidence);
-    char *text = NULL;
-    FILE *stream = text_stream(&text, NULL);
-    fit_print(&remarks, &evidence->steps, &evidence->explanation, room, stream);
-    fclose(stream);
+    size_t before = terminal_rows(passages_text(to), room.width);
+    fit_print(&remarks, &evidence->steps, &evidence->explanation, room, to);
     remarks_free(&remarks);
 
-    size_t rows = terminal_rows(text, room.width);
-    fputs(text, to);
-    free(text);
-    return rows;
+    return terminal_rows(passages_text(to), room.width) - before;
 }
 
 static void print_everything(const struct evidence *evidence, size_t width,
-                             FILE *to)
+                             struct passages *to)
 {
-    print_extras(evidence, to);
+    print_extras(evidence, passage_begin(to, PASSAGE_PROSE));
     print_fitted(evidence, (struct room){VERBOSE_ROWS, width}, to);
 
     if (evidence->variables) {
-        variables_print_final(evidence->variables, false, -1, to);
+        variables_print_final(evidence->variables, false, -1,
+                              passage_begin(to, PASSAGE_LISTING));
     }
     if (evidence->has_story && evidence->steps.count == 0 &&
         evidence->diagnosis.script[0] != '\0') {
-        story_print_script(&evidence->story, to);
+        story_print_script(&evidence->story, passage_begin(to, PASSAGE_PROSE));
     }
 }
 
 /* Without steps and code, the final variables fill the screen. */
 static void print_what_fits(const struct evidence *evidence, struct room room,
-                            FILE *to)
+                            struct passages *to)
 {
     enum { TABLE_ROWS_LEAST = 4 };
     size_t most =
@@ -322,7 +317,8 @@ static void print_what_fits(const struct evidence *evidence, struct room room,
     size_t spare = less(room.rows, evidence->steps.count);
     char *extras = text_by(print_extras, evidence);
     room.rows -= print_whole_lines(
-        extras, (struct room){most < spare ? most : spare, room.width}, to);
+        extras, (struct room){most < spare ? most : spare, room.width},
+        passage_begin(to, PASSAGE_PROSE));
     free(extras);
 
     if (has_story) {
@@ -330,7 +326,8 @@ static void print_what_fits(const struct evidence *evidence, struct room room,
     } else if (evidence->variables && room.rows >= TABLE_ROWS_LEAST &&
                !verdict_passed(evidence->verdict.kind)) {
         variables_print_some(evidence->variables, room.rows,
-                             evidence->inquiry.server, to);
+                             evidence->inquiry.server,
+                             passage_begin(to, PASSAGE_LISTING));
     }
 }
 
@@ -355,36 +352,57 @@ static bool shows_clock(const char *text, sim_ns end)
     return false;
 }
 
-/* The caller frees the text. */
-static char *middle_of(const struct evidence *evidence, struct room room)
+/* The caller closes the passages. */
+static void open_middle(const struct evidence *evidence, struct room room,
+                        struct passages *to)
 {
-    char *text = NULL;
-    FILE *to = text_stream(&text, NULL);
+    passages_open(to);
     if (is_verbose(evidence)) {
         print_everything(evidence, room.width, to);
     } else {
         print_what_fits(evidence, room, to);
     }
-    fclose(to);
-    return text;
 }
 
 /* A deadline of 3660000 ms beside "at 59.000 s" would look like a bug. */
 static void print_middle(const struct evidence *evidence, struct room room,
-                         FILE *to)
+                         struct passages *to)
 {
     static const char note[] =
         "a server's clock begins at one hour: clock_ms() is 3600000 at 0 s\n";
     sim_ns end = evidence->verdict.run.now;
-    char *text = middle_of(evidence, room);
+    struct passages middle;
+    open_middle(evidence, room, &middle);
 
-    if (shows_clock(text, end)) {
-        free(text);
+    if (shows_clock(passages_text(&middle), end)) {
+        passages_close(&middle);
         room.rows = less(room.rows, terminal_rows(note, room.width));
-        text = middle_of(evidence, room);
+        open_middle(evidence, room, &middle);
     }
-    fprintf(to, "%s%s", text, shows_clock(text, end) ? note : "");
-    free(text);
+
+    passages_add(to, &middle);
+    if (shows_clock(passages_text(&middle), end)) {
+        fputs(note, passage_begin(to, PASSAGE_PROSE));
+    }
+    passages_close(&middle);
+}
+
+void evidence_explain(const struct evidence *evidence, size_t width,
+                      struct passages *to)
+{
+    char *title = text_by(print_title, evidence);
+    char *ending = text_by(print_ending, evidence);
+
+    passages_open(to);
+    print_failure_and_mistakes(evidence, passage_begin(to, PASSAGE_FAILURE));
+    print_faults(evidence, passage_begin(to, PASSAGE_PROSE));
+
+    size_t used = terminal_rows(title, width) + terminal_rows(ending, width) +
+                  terminal_rows(passages_text(to), width);
+    print_middle(evidence, (struct room){less(SCREEN_ROWS, used), width}, to);
+
+    free(title);
+    free(ending);
 }
 
 /* A run that was stopped names the threads that have piled up, if any. */
@@ -428,15 +446,11 @@ void evidence_print(const struct evidence *evidence, size_t width, FILE *to)
         return;
     }
 
-    char *essentials = text_by(print_essentials, evidence);
-    char *ending = text_by(print_ending, evidence);
-    size_t used =
-        terminal_rows(essentials, width) + terminal_rows(ending, width);
+    struct passages explanation;
+    evidence_explain(evidence, width, &explanation);
 
-    fputs(essentials, to);
-    print_middle(evidence, (struct room){less(SCREEN_ROWS, used), width}, to);
-    fputs(ending, to);
-
-    free(essentials);
-    free(ending);
+    print_title(evidence, to);
+    fputs(passages_text(&explanation), to);
+    print_ending(evidence, to);
+    passages_close(&explanation);
 }

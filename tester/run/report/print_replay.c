@@ -130,6 +130,16 @@ void print_command(const struct options *options, const char *command,
     print_settings(&again, command, to);
 }
 
+char *command_text(const struct options *options, const char *command,
+                   const char *name, const uint64_t *seed)
+{
+    char *text = NULL;
+    FILE *stream = text_stream(&text, NULL);
+    print_command(options, command, name, seed, stream);
+    fclose(stream);
+    return text;
+}
+
 /* Print what differs from the settings that course/handout/lab.mk passes. */
 static void print_make_args(const struct options *options, const char *command,
                             FILE *to)

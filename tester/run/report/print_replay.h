@@ -25,6 +25,10 @@ void options_keep_needed(struct options *options, const struct rule *broken);
 void print_command(const struct options *options, const char *command,
                    const char *name, const uint64_t *seed, FILE *to);
 
+/* The same as a text, which the caller frees. */
+char *command_text(const struct options *options, const char *command,
+                   const char *name, const uint64_t *seed);
+
 /* Print "make TARGET TEST=NAME SEED=N ...", which repeats the run of
  * options->seed in a lab's folder. The target becomes "race" if the run needs
  * that build, and "replay" if it needs a check that the target lacks. */

@@ -1,5 +1,5 @@
 // clerks.js - the clerks of a key/value service: their controls, and the history of their calls.
-/* global abridged, session, html, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps, isPicture */
+/* global abridged, capitalized, hostName, session, html, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps, isPicture */
 /* exported showClerks, callsAt */
 
 const CALLS_SHOWN = 6;
@@ -57,7 +57,7 @@ function showClerks(moment) {
     byId('clerkChoices').hidden = !numbered.length || !!whyNoSteps();
     update('clerkReach', html('option', {value: ''}, 'all servers'),
            moment.states.map((_, server) => html('option', {value: server}, `only server ${server}`)));
-    update('history', clerks.map((clerk, i) => html('div', {class: 'lane'}, html('b', {}, `Clerk ${clerk}`),
+    update('history', clerks.map((clerk, i) => html('div', {class: 'lane'}, html('b', {}, capitalized(hostName(moment.run, moment.run.servers + clerk))),
             numbered.includes(clerk) && clerkButtons(clerk, calls), html('div', {class: 'calls'}, rows[i]))),
         html('p', {class: wrong.length ? 'wrong' : 'faint'}, wrong.length
             ? (wrong[0].key && `These are the calls on key ${abridged(wrong[0].key, 16)}. `) + wrongCallText(moment.run, wrong.at(-1))

@@ -366,7 +366,7 @@ function followSteps(run) {
         event.step = number;
         const step = run.scenario?.steps[number - 1];
         if (event.kind !== 'submit' || run.names.has(event.command)) continue;
-        const name = event.operation ?? (step && !run.scenario.clerks && !run.groups.length && step.do !== 'append' && step.command);
+        const name = event.operation ?? (step && !run.isNumbered && !run.scenario.clerks && !run.groups.length && step.do !== 'append' && step.command);
         if (name) run.names.set(event.command, name);
     }
 }

@@ -11,7 +11,7 @@ function timeText(run, at, digits = 3) {
 }
 
 function hostName(run, lane) {
-    return lane < run.servers ? `server ${lane}` : `clerk ${lane - run.servers}`;
+    return lane < run.servers ? `server ${lane}` : `${run.servers ? 'clerk' : 'client'} ${lane - run.servers}`;
 }
 
 function commandName(run, command) {

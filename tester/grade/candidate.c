@@ -9,6 +9,7 @@
 
 #include "base/text_file.h"
 #include "tester/cluster/harness/traits.h"
+#include "tester/debug/view/quote.h"
 #include "tester/run/cage/compile.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/compiler_note.h"
@@ -101,8 +102,8 @@ static void shorten(char *text, const char *old, size_t kept)
     memmove(to, text, strlen(text) + 1);
 }
 
-/* Replace a path by what follows its last slash, also in a printed command,
- * where an apostrophe in it is escaped. */
+/* Replace a path by what follows its last slash, also in a printed command or
+ * a picture, where some of its characters are escaped. */
 static void drop_folder(char *text, const char *path)
 {
     if (!strchr(path, '/')) {
@@ -110,11 +111,18 @@ static void drop_folder(char *text, const char *path)
     }
     shorten(text, path, strlen(text_base_name(path)));
 
-    if (strchr(path, '\'')) {
-        char *quoted = text_for_shell(path), *inside = quoted + 1;
-        inside[strlen(inside) - 1] = '\0';
-        shorten(text, inside, strlen(text_base_name(inside)));
-        free(quoted);
+    char *forms[] = {strchr(path, '\'') ? text_for_shell(path) : NULL, NULL};
+    FILE *stream = text_stream(&forms[1], NULL);
+    quote_text(path, SIZE_MAX, stream);
+    fclose(stream);
+
+    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+        if (forms[i]) {
+            char *inside = forms[i] + 1;
+            inside[strlen(inside) - 1] = '\0';
+            shorten(text, inside, strlen(text_base_name(inside)));
+        }
+        free(forms[i]);
     }
 }
 

@@ -25,6 +25,8 @@ struct build {
     json_t *account; /* of its files (submission.h); may be NULL */
 };
 
+enum { EXPLAINED_MOST = 3 }; /* each costs a compilation */
+
 struct candidate {
     const struct terms *terms;
     const char *student;   /* borrowed; may be NULL */
@@ -34,6 +36,8 @@ struct candidate {
     bool machine_failed; /* so it gets no grade, rather than 0 points */
     bool restored;       /* from a report, so there is no plug-in to run */
     char *scratch;       /* see candidate_scratch() */
+    /* The losses_subject() of each picture that quotes its code; borrowed. */
+    const char *explained[EXPLAINED_MOST];
 };
 
 /* Take --impl, and --race-impl if races are checked. False: that failed through

@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "tester/grade/case_picture.h"
 #include "tester/labs/registry.h"
 #include "tester/run/intake/packing.h"
 #include "tester/run/setup/options.h"
@@ -90,30 +91,6 @@ static bool add_tail(const struct candidate *candidate, struct files *files,
     return whole;
 }
 
-/* The class page shows staff the pictures that students do not get. */
-static void draw(const struct candidate *candidate, const char *tape,
-                 const struct mark *mark)
-{
-    bool is_shown = mark->item->feedback == FEEDBACK_PICTURE;
-    char *folder = text_of("%s%s", candidate->terms->options.grade.out,
-                           is_shown ? "/student" : "");
-    char *name = text_of("case-%s.html", mark->item->name);
-    struct worker worker = viewer(tape, "html");
-    worker_add(&worker, "-o/proc/self/fd/1");
-    worker_start(&worker);
-    char *page = worker_read(&worker, '\0');
-    if (worker_end(&worker) == STATUS_PASSED && page) {
-        candidate_scrub(candidate, page);
-        member_set_text(json_object_get(mark->details, "failure"),
-                        is_shown ? "picture" : "staff_picture",
-                        file_write(folder, name, bytes_of_text(page)) ? name
-                                                                      : NULL);
-    }
-    free(page);
-    free(folder);
-    free(name);
-}
-
 static void add_scenario(struct files *files, const struct mark *mark)
 {
     char *text = mark->item->kind <= ITEM_SCENARIO
@@ -182,7 +159,7 @@ bool case_write(struct candidate *candidate, const struct mark *mark)
                                 files_text(&files, "scenario.json"), tape));
         if (add_tail(candidate, &files, tape) &&
             (item->feedback == FEEDBACK_PICTURE || candidate->student)) {
-            draw(candidate, tape, mark);
+            case_picture_draw(candidate, tape, mark);
         }
         unlink(tape);
     }

@@ -1,0 +1,118 @@
+#!/usr/bin/env bash
+# group: tools
+# covers: tester/debug/view tester/debug/why tester/cli/cmd_view.c tester/grade/case_picture.c
+# covers: tests/support/one_explanation.py tests/support/layouts.py tests/support/in_sight.js
+# thorough-needs: deps-browser plain-kit
+#
+# A page says what the terminal says, hides nothing, and offers only commands that work
+# for its reader. The cases in a browser are in the thorough form.
+set -u
+cd "$(dirname "$0")/../.." || exit 2
+. tests/support/facts.sh
+root=$PWD
+helpers=(plant member in_browser grade_for)
+
+before_each_case() {
+    cd "$case_folder" || exit 2
+    export XDG_STATE_HOME=$case_folder
+}
+
+# plant <number of a student's mutant> <file>
+plant() { patch -so "$2" "$root/tests/plugins/compact/raft.c" "$root/tests/mutants/student/$1"-*.patch; }
+
+# member <page> <name>: prints that member of the page's run.
+member() { sed -n '/^<script id="data"/,/^<\/script>/{//!p}' "$1" | jq -r ".runs[0].$2 // empty"; }
+
+# in_browser <script> <count> <count of the exhaustive form>
+in_browser() {
+    needs chromedriver 'what the pages show' || return
+    local count=$2
+    ! exhaustive || count=$3
+    tally /usr/bin/python3 -B "$root/tests/support/$1" "$lab" "${SEED:-1}" "$count"
+}
+
+# grade_for <feedback> <file>: grades two tests that one mistake fails, and a search.
+grade_for() {
+    jq -n --arg feedback "$1" '{feedback: $feedback, points: 1, parts: [
+        {name: "votes", tests: [{test: "TestBasicAgree2B"}]},
+        {name: "logs", needs: "votes", tests: [{test: "TestFailAgree2B"}, {test: "TestBackup2B"}, {search: 3000, name: "search"}]}]}' >rubric.json
+    shows 1 '^total' grade --rubric rubric.json --impl "$2" --out "$case_folder/${2%.c}" --seeds 1
+}
+
+the_commands_of_a_view_work_where_it_was_drawn() {
+    plant 14 raft.c
+    shows 1 '^  mistake: ' test TestFailAgree2B --seed 1 --impl raft.c --tape run.tape
+    shows 0 '^picture: ' view run.tape
+    expect 1 'the same run as on the tape' sh -c "$(member run.html again)"
+
+    mkdir away && mv raft.c away
+    shows 0 '^picture: ' view run.tape
+    holds 'without the code, it offers no command' test -z "$(member run.html again)$(member run.html program)"
+
+    shows 0 '^picture: ' view run.tape --impl away/raft.c
+    expect 1 'the same run as on the tape' sh -c "$(member run.html again)"
+    thorough || return
+    expect 1 '^picture: shrunk.html' sh -c "$(member run.html shrink)"
+}
+
+a_case_has_the_explanation_and_no_path_of_the_grader() {
+    plant 14 Łukasz.c
+    grade_for picture Łukasz.c
+    cd Łukasz/student || return
+
+    holds 'each failure has a picture' ls case-{TestFailAgree2B,TestBackup2B,search}.html
+    cat ./*.html | grep -oE "raftlab-scratch|submission\.so|$case_folder" >"$out"
+    has_no .
+    expect 0 '^search$' member case-search.html test
+    expect 0 '^ +[.0-9]+ \| ' member case-TestFailAgree2B.html 'passages[][1]'
+    holds 'the second picture of a mistake costs no explanation' test -z "$(member case-TestBackup2B.html passages)"
+}
+
+a_test_without_pictures_reveals_none() {
+    thorough || return
+    plant 14 raft.c
+    grade_for message raft.c
+    holds 'the student gets no page' test -z "$(find raft/student -name '*.html')"
+}
+
+the_commands_of_a_case_work_in_a_handout() {
+    thorough || return
+    unset MAKEFLAGS MAKELEVEL
+    plant 14 raft.c
+    grade_for picture raft.c
+    mkdir staff && mv rubric.json staff/raft.json
+    expect 0 '^raft: ' make -C "$root" -s -o plain-kit -o deps handout DEST="$case_folder/kit" MACHINES=native \
+        RUBRICS="$case_folder/staff" LABS=raft
+    cp raft.c kit/raft/raft.c
+
+    local page count=0
+    for page in raft/student/case-*.html; do
+        env -C kit/raft sh -c "$(member "$page" again)" >"$out" 2>&1
+        has 'leader completeness|more up to date'
+        count=$((count + 1))
+    done
+    holds 'each of the three pictures has a command' test $count = 3
+}
+
+the_page_of_a_history_has_clients_and_no_heartbeats() {
+    thorough || return
+    needs chromium 'the page of a history' || return
+    shows 1 not-linearizable lincheck "$root/tests/data/histories/txn-torn-read-bad.edn" --html history.html
+    "$root/tools/browser.sh" --dump-dom "file://$case_folder/history.html" 2>/dev/null | sed '/<style>/,$d' >"$out"
+    has '>client [0-9]+<'
+    has '>Clients<'
+    has_no '>clerk [0-9]'
+    has '<label hidden=""><input id="dull"'
+}
+
+the_picture_of_why_opens_with_its_screen() {
+    thorough || return
+    in_browser one_explanation.py 6 100
+}
+
+nothing_covers_or_hides_anything() {
+    thorough || return
+    in_browser layouts.py 1 20
+}
+
+run_cases "$@"

@@ -241,7 +241,7 @@ done
 for page in stuck retry pb paxos; do has "^$page in sight: true$"; done
 has '^gossip lanes in sight: 25$'
 has '^gossip opens: Server 0 answers'
-has '^open labels: .*[|]clerk 91[|]clerk 90[|]clerk 1[|]'
+has '^open labels: .*[|]client 91[|]client 90[|]client 1[|]'
 has '^open opens: .*the tab Report says why'
 has '^phone head fits: true$'
 has "^match own match: ◆ The leader's peers\[.\].match_index is [0-9]+, but that follower has acknowledged"
@@ -259,7 +259,7 @@ has '^links story: .*a change to voters 0, 1, 2 and learners 3.*a read with inde
 has '^links in sight: true$'
 has '^links playing: true$'
 has '^swarm cuts: [1-9]'
-has '^evil red: clerk 0, key é</script><img src=x><!--: get .*<img>'
+has '^evil red: client 0, key é</script><img src=x><!--: get .*<img>'
 what_if=$(sed -n 's/^found what if: //p' "$out")
 PATH=${lab%/*}:$PATH sh -c "$what_if" >"$out" 2>&1
 has 'is elected leader by servers . and .$'

@@ -165,7 +165,6 @@ static void write_head(const struct page *page, const struct page_run *run,
         {"where", head->where},
         {"places", head->places},
         {"again", run->again},
-        {"shrink", run->shrink},
         {"advice", head->advice},
     };
     fprintf(to,
@@ -178,6 +177,9 @@ static void write_head(const struct page *page, const struct page_run *run,
     }
     if (head->code_ran && head->code_ran[0] != '\0') {
         quote_member("code_ran", head->code_ran, TEXT_MOST, to);
+    }
+    if (run->shrink) {
+        quote_member("shrink", run->shrink, TEXT_MOST, to);
     }
     write_scenario(head->scenario, to);
 }

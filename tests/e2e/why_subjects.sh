@@ -78,7 +78,7 @@ thorough || facts_exit
 
 plant_patch stacks/spare-shard "$root"/tests/designs/shardkv/*.c
 explain TestCtrlerMinimalAgain --seed 1
-has 'move: (ctrler_[a-z]+)\(([0-9 ]+)\) moved .* how \1\("\2"\)'
+has 'move": (ctrler_[a-z]+)\(([0-9 ]+)\) moved .* how \1\("\2"\)'
 has 'in reconfigure\('
 screen_is why/shardctrler-spare-shard
 

@@ -56,8 +56,30 @@ static void print_findings(struct findings findings, const char *symptom,
     free(text);
 }
 
+/* Beside a proven mistake, the rule is not worth a further row of the code's.
+ */
+static void print_symptom(const struct evidence *evidence, size_t width,
+                          FILE *to)
+{
+    const char *rule = evidence->verdict.rule;
+    const char *what = what_broke(&evidence->verdict);
+    int size = (int)strcspn(what, "\n");
+    char *bare = text_of("  %s: %.*s\n", rule, size, what);
+    char *worded =
+        text_of("  %s: %.*s\n", rule_as_broken(rule).text, size, what);
+    bool costs_row = terminal_rows(worded, width) > terminal_rows(bare, width);
+
+    if (rule[0] == '\0' || (costs_row && evidence_has_mistake(evidence))) {
+        fprintf(to, "  %.*s\n", size, what);
+    } else {
+        fputs(worded, to);
+    }
+    free(bare);
+    free(worded);
+}
+
 static void print_failure_and_mistakes(const struct evidence *evidence,
-                                       FILE *to)
+                                       size_t width, FILE *to)
 {
     const struct verdict *verdict = &evidence->verdict;
     const char *what = what_broke(verdict);
@@ -79,8 +101,7 @@ static void print_failure_and_mistakes(const struct evidence *evidence,
 
     char *symptom = NULL;
     FILE *lines = text_stream(&symptom, NULL);
-    fprintf(lines, "  %s%s%.*s\n", rule_as_broken(verdict->rule).text,
-            verdict->rule[0] ? ": " : "", (int)first, what);
+    print_symptom(evidence, width, lines);
 
     /* The further lines of a mistake in C say how to repair it. */
     bool is_advice = verdict->kind == VERDICT_RACE ||
@@ -394,7 +415,8 @@ void evidence_explain(const struct evidence *evidence, size_t width,
     char *ending = text_by(print_ending, evidence);
 
     passages_open(to);
-    print_failure_and_mistakes(evidence, passage_begin(to, PASSAGE_FAILURE));
+    print_failure_and_mistakes(evidence, width,
+                               passage_begin(to, PASSAGE_FAILURE));
     print_faults(evidence, passage_begin(to, PASSAGE_PROSE));
 
     size_t used = terminal_rows(title, width) + terminal_rows(ending, width) +

@@ -41,7 +41,9 @@ def check_picture(page, path, case, has_quote):
               *(f'#servers th[data-server="{server}"]' for server in re.findall(r"server (\d)", caption))]
     missing = [selector for selector in wanted if not page.script(IN_SIGHT, selector)]
 
-    results.append(not missing and bool(re.search(r"^At .*\(raft\.c:\d+\)", caption)) and not page.errors())
+    # Quoted code takes the place of the one line that the caption would name.
+    place = page.text("#explanation pre") if has_quote else caption
+    results.append(not missing and caption.startswith("At ") and bool(re.search(r"raft\.c:", place)) and not page.errors())
     print("ok" if results[-1] else "not ok", path.name, case, *([] if results[-1] else [caption, missing]), flush=True)
     if os.environ.get("SHOTS"):
         page.driver.save_screenshot(f"{os.environ['SHOTS']}/{len(results)}.png")

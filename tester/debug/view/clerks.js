@@ -1,5 +1,5 @@
 // clerks.js - the clerks of a key/value service: their controls, and the history of their calls.
-/* global abridged, session, html, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps, isPicture, hostName */
+/* global abridged, capitalized, hostName, session, html, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps, isPicture */
 /* exported showClerks, callsAt, confinedClerks */
 
 const CALLS_SHOWN = 6;
@@ -66,7 +66,7 @@ function showClerks(moment) {
     byId('clerkChoices').hidden = !numbered.length || !!whyNoSteps();
     update('clerkReach', html('option', {value: ''}, 'all servers'),
            moment.states.map((_, server) => html('option', {value: server}, `only ${hostName(moment.run, server)}`)));
-    update('history', clerks.map((clerk, i) => html('div', {class: 'lane'}, html('b', {}, `Clerk ${clerk}`),
+    update('history', clerks.map((clerk, i) => html('div', {class: 'lane'}, html('b', {}, capitalized(hostName(moment.run, moment.run.servers + clerk))),
             numbered.includes(clerk) && clerkButtons(clerk, calls), html('div', {class: 'calls'}, rows[i]))),
         confinedClerks(moment).map(({clerk, servers}) => html('p', {}, `Clerk ${clerk} reaches only ` +
             `${servers.map(server => hostName(moment.run, server)).join(', ')}${whyNoSteps() ? '' : ', until you click Heal all links'}.`)),

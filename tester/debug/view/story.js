@@ -14,7 +14,7 @@ function timeText(run, at, digits = 3) {
 const nameOf = (run, server) => run.serverNames[server] || `${server}`;
 
 function hostName(run, lane) {
-    return lane < run.servers ? run.serverNames[lane] || `server ${lane}` : `clerk ${lane - run.servers}`;
+    return lane < run.servers ? run.serverNames[lane] || `server ${lane}` : `${run.servers ? 'clerk' : 'client'} ${lane - run.servers}`;
 }
 
 // A text about "server 0" or "servers 1, 2 and 3", with those names.

@@ -46,6 +46,39 @@ judge 'a block without an end' 1 'no end of this block' '<!-- docs: echo one -->
 judge 'a misspelled block' 1 "document.md:1: write '<!-- docs: COMMAND" '<!--docs: echo one -->'
 judge 'an end without a block' 1 'document.md:2: write' $'text\n<!-- docs: end -->'
 
+# fenced <language> <text> <command...>
+fenced() {
+    printf '<!-- docs: %s -->\n' "${@:3}"
+    printf '%s\n' "$fence$1" "$2" "$fence" '<!-- docs: end -->'
+}
+
+judge 'numbers of lines count' 1 'stale' "$(block 'echo raft.c:191' raft.c:192)"
+judge 'each gap is marked' 0 '1 passed' "$(fenced console $'$ seq 6\n...\n2\n3\n...\n5\n...' 'seq 6 => grep "[235]"')"
+judge 'a gap without a mark is stale' 1 '> ...' "$(fenced console $'$ seq 2\n2' 'seq 2 => tail -n 1')"
+judge 'no command seems silent' 1 '> ...' "$(fenced console '$ seq 2' 'seq 2 => :')"
+judge 'a repeated line opens no gap' 0 '1 passed' \
+    "$(fenced console $'$ seq 2; seq 3\n...\n2\n3' 'seq 2; seq 3 => tail -n 2')"
+for filter in 'cut -c 1' 'sed "s/^/ /"' 'sed s/$/.0/' tac 'sed p'; do
+    judge "the filter $filter is refused" 1 'was not printed' "$(fenced console '' "seq 10 11 => $filter")"
+done
+expect 1 'was not printed' tools/docs/docs.sh "$scratch/document.md"
+expect 1 'was not printed' tools/docs/docs.sh "$scratch/document.md" # although nothing is left to write
+judge 'a path stays absolute' 0 '1 passed' "$(block 'realpath examples' /path/to/raftlab/examples)"
+
+hidden=$(fenced text one 'echo one | tee file' 'cat file')
+judge 'commands may be shown before their block' 0 '1 passed' \
+    $'    echo one | tee file   # first\nThen type `cat file`.\n'"$hidden"
+judge 'a hidden command is refused' 1 'not show the command: echo one' $'    cat file\n'"$hidden"
+judge 'and so is one that differs' 1 'not show the command: cat file' $'    echo one | tee file\n    cat file -n\n'"$hidden"
+judge 'a generator is free' 0 '1 passed' "$(fenced c two 'echo one => sed s/one/two/')"
+judge 'but no example sees its files' 1 'No such file' "$(fenced c one 'echo one | tee file' && block 'cat file' one)"
+saved=$(fenced json '{}' '> a.json' && block 'cat a.json' '{}')
+judge 'a fence can be saved as a file' 0 '2 passed' $'Write `a.json`:\n'"$saved"
+judge 'which the page must name' 1 'not name the file: a.json' "$saved"
+judge 'cd lasts' 0 '2 passed' "$(block 'mkdir a && cd a && echo in' in && block pwd /path/to/raftlab/a)"
+judge 'a test may fail under make' 0 '1 passed' \
+    "$(block "echo 'a:; @exit 1' >a.mk && make -f a.mk" 'make: *** [a.mk:1: a] Error 1')"
+
 if ! thorough; then
     tally tools/docs/docs.sh --check README.md
     facts_exit_because 'the short form checks only the README'

@@ -24,6 +24,14 @@ holds 'and has plain text instead' grep -q ') 2$' "$scratch/page.md"
 echo '[3](page.md#other) [4](lost.md)' >>"$scratch/page.md"
 expect 1 'link to page.md#other leads nowhere' env SOURCES=/ tools/kit/dead_links.sh "$scratch/page.md"
 has 'link to lost.md leads nowhere'
+expect 1 'link to page.md#other leads nowhere' tools/kit/dead_links.sh "$scratch/page.md"
+
+# A course may have copied an older text. Our own texts get the strict check above.
+echo '[1](page.md#élan-2-a-b) [2](page.md#élan) [3](page.md#a|*) [4](gone.md#x)' >"$scratch/older.md"
+cp "$scratch/older.md" "$scratch/ours.md"
+expect 1 'link to page.md#élan leads nowhere' env SOURCES=/ tools/kit/dead_links.sh "$scratch/ours.md"
+holds 'a copy may name a heading that has gone' tools/kit/dead_links.sh "$scratch/older.md"
+holds 'and leads to its page instead' grep -qxF '[1](page.md#élan-2-a-b) [2](page.md) [3](page.md) 4' "$scratch/older.md"
 
 sed -n '/^## Troubleshooting/,$p' docs/install.md >"$scratch/problems"
 rows=0

@@ -1,10 +1,10 @@
 /* removable.h - rules of the protocol that tests can switch off.
  * Layer: traft; inner.
  *
- * Each of them once was missing, in the prototype or in a draft. A test that
- * breaks a cluster without a rule shows that the rule is needed, and that the
- * tests would notice. Only the unit tests are built with TRAFT_REMOVABLE; in
- * any other program RULE() is true, and nothing is left of it. */
+ * A test that breaks a cluster without a rule shows that the rule is needed,
+ * and that the tests would notice. Only the unit tests are built with
+ * TRAFT_REMOVABLE; in any other program RULE() is true, and nothing is left of
+ * it. */
 #ifndef TRAFT_REMOVABLE_H
 #define TRAFT_REMOVABLE_H
 

@@ -2,7 +2,7 @@
 # group: labs
 # covers: tools/mutants tester/cli/cmd_mutants.c
 #
-# The scripts behind make mutants (docs/kill-matrix.md): which patches a run
+# The scripts behind make mutants (tests/mutants/README.md): which patches a run
 # chooses, which rows it replaces, and how it judges a mutant of a service.
 # Last line: "N passed, N failed".
 set -u
@@ -20,6 +20,7 @@ holds "a folder may cover one corpus and part of another" \
 # A new result for corpus kv, with a single mutant that survives.
 result='dict(name="kv/99-new", harm="safety", kills=[], killed_at=None, otherwise=None, why="unknown")'
 page=tests/mutants/RESULTS.md write="write_table(Path('$scratch/new')"
+version=$("$lab" --version | cut -d ' ' -f 2)
 cp $page "$scratch/new"
 value "$write, SURVIVORS, survivors, {})" >"$out" && diff $page "$scratch/new" >"$out"
 fact "the page is unchanged without a complete corpus" $?
@@ -28,7 +29,7 @@ value "$write, SURVIVORS, survivors, {'kv': [dict($result, name='kv/98-old')]})"
 value "$write, SURVIVORS, survivors, {'kv': [$result]})" >"$out"
 rows='/^### Not killed/,/^### Failing/ { /^| kv\// '
 holds "it keeps the rows of other corpora and tables" diff <(sed "$rows d }" $page) <(sed "$rows d }" "$scratch/new")
-holds "the rows of the corpus are replaced" test "$(sed -n "$rows p }" "$scratch/new")" = '| kv/99-new | safety | - | - | unknown |'
+holds "the rows of the corpus are replaced" test "$(sed -n "$rows p }" "$scratch/new")" = "| kv/99-new | safety | - | - | unknown | $version |"
 
 holds "a kill at seed 150 counts among those within 400 seeds" \
     test "$(value "*counts([dict($result, kills=[dict(suite='swarm', seeds=150)])]).values()")" = '1 1 0 0 1'
@@ -51,7 +52,7 @@ lucky="dict($result, margin=dict(runs=2, exact=True))"
 expect 0 'kv/99-new should fail 3 runs.* 2 \(by luck\)' value "complain_of_luck([dict($lucky, why='')])"
 expect 0 '^False$' value "complain_of_luck([$lucky])"
 value "$write, MARGINS, margin_totals, {'kv': [$lucky]})" >"$out"
-holds "margins have a row of their own" grep -qxF '| kv | 1 | 0 | 1 | 0 | 0 |' "$scratch/new"
+holds "margins have a row of their own" grep -qxF "| kv | 1 | 0 | 1 | 0 | 0 | $version |" "$scratch/new"
 holds "they leave the survivors alone" grep -q '^| kv/99-new ' "$scratch/new"
 expect 2 'have no margins' tools/mutants/kill_matrix.py --margins mechanical
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/labs/years.c docs/names.md
+# covers: tester/labs/years.c docs/labs.md
 #
-# The table of docs/names.md is what the program does: each name of each year
+# The last table of docs/labs.md is what the program does: each name of each year
 # selects the test beside it, and no year has a test that the table lacks.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.." || exit 2
 
 # documented <year>: lines "name there, name here".
 documented() {
-    sed -n '/^## Every test /,$p' docs/names.md | tr -d '`' | awk -F ' *[|] *' -v year="$1" '$3 ~ /^Test/ {
+    sed -n '/^### Every test /,$p' docs/labs.md | tr -d '`' | awk -F ' *[|] *' -v year="$1" '$3 ~ /^Test/ {
         for (i = split($3, names, ", "); i > 0; i--) {
             n = split(names[i], word, /[ ()-]+/)
             if (year < word[2] || year > word[n - 1]) continue

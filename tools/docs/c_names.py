@@ -27,13 +27,11 @@ NOT_OFFERED = {
     "docs/gallery.md": "electionVote membershipRollback replicationQuorum",  # libraft
     "docs/helpers.md": "worker",
     "docs/install.md": "f",
-    "docs/labs.md": "U",
+    "docs/labs.md": "U Make MakeClerk MakePersister StartKVServer nrand call_RequestVote",  # mostly Go
     "docs/memory.md": "f",
-    "docs/names.md": "Make MakeClerk MakePersister StartKVServer nrand call_RequestVote",  # mostly Go
     "docs/own-labs.md": "KIND_make begin",
     "docs/protocol.md": "call_Grant call_Hold holds settle",  # its example
     "docs/raft-contract.md": "report",  # in the skeleton
-    "docs/raftcore-spec.md": "stableTo v",
     "docs/submissions.md": "main",
 }
 LIBC = "math pthread setjmp stdio stdlib string sys/resource sys/time time unistd".split()

@@ -5,7 +5,7 @@
 # Usage: tools/docs/traft_plot.sh [TABLE [OUT.svg]]
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-table=${1:-hosts/compare/results.txt} out=${2:-docs/traft.svg}
+table=${1:-lib/hosts/compare/results.txt} out=${2:-docs/traft.svg}
 command -v gnuplot >/dev/null || {
     echo "traft_plot: needs gnuplot: apt-get install gnuplot-nox" >&2
     exit 2

@@ -497,7 +497,7 @@ def check(arguments: list[str]) -> int:
     return 0 if all(good) else 1
 
 
-# ---- Which tests kill a mutant (docs/kill-matrix.md) ----
+# ---- Which tests kill a mutant (tests/mutants/README.md) ----
 
 SUITES = ("standard", "directed", "swarm")
 SUITE_OF_PART = {"S": "directed", "C": "directed", "W": "swarm", "E": "swarm"}

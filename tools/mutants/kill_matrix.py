@@ -21,9 +21,9 @@ from margin import ENOUGH, in_words, margin_of, should_fail_runs  # noqa: E402
 
 MODES = {"labs": "suites", "catalogue": "suites", "blind": "suites", "mechanical": "first"}  # all others: "grade"
 GENERATED = {"mechanical": 3, "references": 1, "seconds": 1, "slips": 6}  # the corpora of mutate.sh, and their numbers of seeds
-COLUMNS = {"Not killed within 20 seeds, or in a default grade": "patch | harm | killed at | by a rule of another class | why",
-           "Failing runs in a default grade": "corpus | should fail | 3 or more | 1 or 2: by luck | none | not measured",
-           "Fewer than three failing runs in a default grade": "patch | failing runs | why"}
+COLUMNS = {"Not killed within 20 seeds, or in a default grade": "patch | harm | killed at | by a rule of another class | why | version",
+           "Failing runs in a default grade": "corpus | should fail | 3 or more | 1 or 2: by luck | none | not measured | version",
+           "Fewer than three failing runs in a default grade": "patch | failing runs | why | version"}
 SURVIVORS, MARGINS, NARROW = COLUMNS
 Rows = Iterator[list[object]]
 
@@ -37,7 +37,7 @@ def choose(names: list[str], wanted: list[str]) -> tuple[set[str], list[str]]:
     """Returns the mutants of the wanted corpora or folders, and the corpora that they cover completely."""
     found = {word: {name for name in names if word in (name, corpus_of(name), name.split("/")[0])} for word in wanted}
     if unknown := [word for word in wanted if not found[word]]:
-        raise Refusal(f"there is no corpus '{unknown[0]}'; docs/kill-matrix.md lists them")
+        raise Refusal(f"there is no corpus '{unknown[0]}'; tests/mutants/README.md lists them")
     chosen = {name for each in found.values() for name in each} or set(names)
     return chosen, sorted(set(map(corpus_of, chosen)) - set(map(corpus_of, set(names) - chosen)))
 
@@ -121,9 +121,10 @@ def write_table(page: Path, changed: str, rows_of: Callable[[str, list[Json]], R
     text, mark, old = re.split(r"(?m)^(<!-- make mutants.*\n)", page.read_text())
     tables = {title: rows for title, _, _, _, *rows in map(str.splitlines, old.split("\n### ")[1:])}
 
+    version = re.findall(r'#define RAFTLAB_VERSION "(.*)"', Path("base/version.h").read_text())[0]
     tables[changed] = [row for row in tables.get(changed, []) if corpus_of(row.split()[1]) not in corpora]
     for corpus, results in corpora.items():
-        tables[changed] += [f"| {' | '.join(map(str, cells))} |" for cells in rows_of(corpus, results)]
+        tables[changed] += [f"| {' | '.join(map(str, cells))} | {version} |" for cells in rows_of(corpus, results)]
 
     page.write_text(text + mark + "".join(
         "\n".join([f"\n### {title}\n", f"| {columns} |", "| --- " * len(columns.split("|")) + "|", *sorted(tables[title]), ""])

@@ -1,4 +1,4 @@
-"""Counts the runs of a default grade in which a mutant fails (docs/kill-matrix.md).
+"""Counts the runs of a default grade in which a mutant fails (tests/mutants/README.md).
 
 raftlab mutants --patch starts it with PATCH FIRST_SEED SEEDS COPY, where COPY has the decoded text of PATCH.
 """

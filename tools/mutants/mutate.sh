@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The mechanical corpora: applies the operators of operators.awk, writes a
 # patch for each mutant into FOLDER, and prints their paths. Nobody chooses. The last part
-# of FOLDER names the corpus, and so the sources (docs/kill-matrix.md).
+# of FOLDER names the corpus, and so the sources (tests/mutants/README.md).
 # Usage: tools/mutants/mutate.sh FOLDER
 set -eu
 cd "$(dirname "$0")/../.."

@@ -21,7 +21,7 @@ all_pass='^[1-9][0-9]* passed, 0 failed$'
 
 for patch in tests/mutants/fullraft/*.patch; do
     bug=${patch##*/} && bug=${bug%%-*}
-    holds "bug $bug is in the gallery" grep -qF "| \`$bug\` |" docs/gallery.md
+    holds "bug $bug is in the gallery" grep -qF "| \`$bug\` |" tests/mutants/fullraft/README.md
 done
 rm -f build/gallery/01.html
 expect 0 '^picture: build/gallery/01.html$' make -s -o raftlab -o deps gallery BUG=01

@@ -4,7 +4,7 @@
 # covers: examples/vr course/new-protocol/Makefile labrpc/labrpc.c labapi/protocol.h
 # needs: plain-kit
 #
-# Viewstamped Replication has the two bugs of docs/gallery.md, and only with their switches.
+# Viewstamped Replication has the two bugs of examples/vr/README.md, and only with their switches.
 # It also takes one-way messages through the judge, a tape, the shrinker and a picture.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

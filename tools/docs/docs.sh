@@ -129,7 +129,7 @@ run_block() {
 # sizes, which any commit could make stale, unless SLOW=1 asks for them.
 can_run() {
     case $1 in
-    *'raftlab debug'*) gdb --batch -ex 'python 1' >/dev/null 2>&1 ;;
+    *'raftlab debug'* | *'make debug'*) gdb --batch -ex 'python 1' >/dev/null 2>&1 ;;
     *'make -s traft-rules'* | *tools/docs/sizes.py*) [ -n "${SLOW:-}" ] ;;
     esac
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Takes the pictures of docs/explain.md again, by the commands that it shows, and
-# that of the playground. They depend on the fonts of the machine, so only
+# Takes the pictures of docs/finding-bugs.md again, by the commands that it shows, and those
+# of the shards and the playground. They depend on the fonts of the machine, so only
 # "make docs SLOW=1" does it. Needs Chromium, Selenium and pngquant.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -9,12 +9,13 @@ scratch=$(mktemp -d) || exit 2
 trap 'rm -rf "$scratch"' EXIT
 cd "$scratch" || exit 2
 ln -s "$root"/{raftlab,build,tests} .
-sed -n 's/ => .*/ -->/; s/^<!-- docs: \(\..*\) -->$/\1/p' "$root/docs/explain.md" |
+sed -n '/^<!-- docs: end/d; s/ => .*/ -->/; s/^<!-- docs: \(.*\) -->$/\1/p' "$root/docs/finding-bugs.md" |
     XDG_STATE_HOME=$scratch bash >/dev/null
+mv shrunk.html safety.html && mv stale.html linearizability.html || exit 1
 XDG_STATE_HOME=$scratch ./raftlab test TestShardStaleClerk --tape shards.tape \
     --impl build/plain/mutants/shardkv/18-*.so >/dev/null
 ./raftlab view shards.tape >/dev/null
-for page in *.html; do
+for page in {safety,linearizability,shards}.html; do
     "$root/tools/browser.sh" --window-size=1280,720 --hide-scrollbars \
         --disable-lcd-text --screenshot=shot.png \
         "file://$scratch/$page" 2>/dev/null || exit 1

@@ -5,7 +5,7 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 if [ $# = 0 ]; then
-    echo "make gallery: name a bug of docs/gallery.md, as in BUG=01; bugs:" \
+    echo "make gallery: name a bug of tests/mutants/fullraft/README.md, as in BUG=01; bugs:" \
         "$(basename -a tests/mutants/fullraft/*.patch | cut -d- -f1 | xargs)" >&2
     exit 2
 fi

@@ -23,7 +23,6 @@ NOT_OFFERED = {
     "docs/cpp.md": "call_X get sync_with_stdio wait_for",
     "docs/determinism.md": "f hash",
     "docs/downloads.md": "main strlcat strlcpy",  # the last two need glibc 2.38
-    "docs/explain.md": "append",
     "docs/gallery.md": "electionVote membershipRollback replicationQuorum",  # libraft
     "docs/helpers.md": "worker",
     "docs/install.md": "f",
@@ -35,6 +34,7 @@ NOT_OFFERED = {
     "docs/raft-contract.md": "report",  # in the skeleton
     "docs/raftcore-spec.md": "stableTo v",
     "docs/submissions.md": "main",
+    "docs/variables.md": "append",
 }
 LIBC = "math pthread setjmp stdio stdlib string sys/resource sys/time time unistd".split()
 CALL = re.compile(r"`(\w+)\([^`]*\)`")

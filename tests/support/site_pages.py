@@ -11,7 +11,7 @@ from playground import Browser  # noqa: E402
 
 FIRST_HITS = {"heartbeat": "labs/raft/index.html", "key/value lab": "labs/kvraft/index.html", "macOS": "install.html",
               "election restriction": "labs/raft/index.html", "install": "install.html", "playground": "playground.html",
-              "gdb": "gdb.html", "late days": "instructor.html", "C++": "cpp.html", "persister_begin": "persister.h.html",
+              "gdb": "memory.html", "late days": "instructor.html", "C++": "cpp.html", "persister_begin": "persister.h.html",
               "what does E807 mean": "failures.html", "asymmetric partition": "scenarios.html",
               "how do I give a student an extension?": "deadlines.html", "playgr": "playground.html"}
 DAMAGE = {"split-vote": "no leader without a majority", "stale-candidate": "leader completeness", "figure-8": "state machine safety",

@@ -2,9 +2,9 @@
 # group: smoke
 # covers: **/*.md docs tools/docs
 # needs: plain-kit mutants/raft/03-*.so
-# thorough-needs: mutants/raft/01-*.so mutants/raft/02-*.so mutants/raft/06-*.so
-# thorough-needs: mutants/kv/07-*.so mutants/kv/11-*.so mutants/student/01-*.so
-# thorough-needs: plugins/by_address.so plugins/lock_order.so
+# thorough-needs: mutants/raft/02-*.so mutants/raft/06-*.so
+# thorough-needs: mutants/kv/07-*.so
+# thorough-needs: plugins/by_address.so
 # thorough-needs: build/demo/partition
 #
 # Output shown in documents is what the commands print now, and tools/docs/docs.sh

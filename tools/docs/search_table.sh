@@ -33,5 +33,5 @@ while IFS= read -r line <&3; do
     fi
     printf '%s\n' "$line"
 done 3<tester/debug/README.md >"$scratch/search.md"
-sed "s/measured with raftlab [0-9.]*/measured with $(./raftlab --version)/" "$scratch/search.md" \
+sed "s/measured with raftlab [0-9.]*[0-9]/measured with $(./raftlab --version)/" "$scratch/search.md" \
     >tester/debug/README.md

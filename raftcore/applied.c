@@ -1,6 +1,6 @@
 /* applied.c - what follows when the application has applied entries, snapshots
  * and changes of the configuration.
- * Layer: raftcore. Paper §6; docs/raftcore-spec.md §5.13, §5.14; etcd:
+ * Layer: raftcore. Paper §6; raftcore/SPEC.md §5.13, §5.14; etcd:
  * appliedTo, appliedSnap, applyConfChange, switchToConfig. */
 #include "base/assert.h"
 #include "raftcore/core.h"

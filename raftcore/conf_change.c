@@ -1,6 +1,6 @@
 /* conf_change.c - a change of the configuration: what it asks for, its wire
  * form (by protobuf-c, raftpb.proto), and as words. Layer: raftcore.
- * docs/raftcore-spec.md §1.3, §3.6; etcd's raftpb/confchange.go.
+ * raftcore/SPEC.md §1.3, §3.6; etcd's raftpb/confchange.go.
  */
 #include "raftcore/conf_change.h"
 

@@ -1,6 +1,6 @@
 /* conf_change.h - a change of the configuration: as a record, as the data of an
  * entry, as words.
- * Layer: raftcore. Any thread. docs/raftcore-spec.md §1.1, §1.3, §3.6; etcd:
+ * Layer: raftcore. Any thread. raftcore/SPEC.md §1.1, §1.3, §3.6; etcd:
  * raftpb.ConfChangeV2.
  *
  * The application proposes a change, it is replicated as the data of an entry,

@@ -1,5 +1,5 @@
 /* config.c - check a node's configuration and set its defaults.
- * Layer: raftcore. docs/raftcore-spec.md §2.2; etcd: Config.validate. */
+ * Layer: raftcore. raftcore/SPEC.md §2.2; etcd: Config.validate. */
 #include "raftcore/config.h"
 
 #include "base/assert.h"

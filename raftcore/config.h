@@ -1,5 +1,5 @@
 /* config.h - the configuration of a node.
- * Layer: raftcore. docs/raftcore-spec.md §2.2; etcd: Config. */
+ * Layer: raftcore. raftcore/SPEC.md §2.2; etcd: Config. */
 #ifndef RAFTCORE_CONFIG_H
 #define RAFTCORE_CONFIG_H
 

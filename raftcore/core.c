@@ -1,5 +1,5 @@
 /* core.c - one Raft node: construction, time, logging.
- * Layer: raftcore. docs/raftcore-spec.md §5.1, §5.3; etcd: newRaft,
+ * Layer: raftcore. raftcore/SPEC.md §5.1, §5.3; etcd: newRaft,
  * tickElection, tickHeartbeat. */
 #include "raftcore/core.h"
 

@@ -1,5 +1,5 @@
 /* describe.c - entries, messages and states as text, to the byte as etcd's.
- * Layer: raftcore. docs/raftcore-spec.md §8.1, §8.2; etcd's util.go. */
+ * Layer: raftcore. raftcore/SPEC.md §8.1, §8.2; etcd's util.go. */
 #include "raftcore/describe.h"
 
 #include "base/assert.h"

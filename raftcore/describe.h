@@ -1,5 +1,5 @@
 /* describe.h - entries, messages and states as text, to the byte as etcd's.
- * Layer: raftcore. Any thread. docs/raftcore-spec.md §8.1, §8.2.
+ * Layer: raftcore. Any thread. raftcore/SPEC.md §8.1, §8.2.
  *
  * Each function adds to *text. Unless it says otherwise it ends without a
  * newline. */

@@ -1,5 +1,5 @@
 /* election.c - campaigning and voting.
- * Layer: raftcore. Paper §5.2, §5.4.1, thesis §9.6; docs/raftcore-spec.md §5.6,
+ * Layer: raftcore. Paper §5.2, §5.4.1, thesis §9.6; raftcore/SPEC.md §5.6,
  * §5.7, §5.10; etcd: hup, campaign, poll, and the vote case of Step. */
 #include "base/assert.h"
 #include "raftcore/core.h"

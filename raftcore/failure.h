@@ -1,5 +1,5 @@
 /* failure.h - what ended a node: a storage that fails or contradicts itself.
- * Layer: raftcore; inner. docs/raftcore-spec.md §14.
+ * Layer: raftcore; inner. raftcore/SPEC.md §14.
  *
  * Sticky, like the error indicator of a FILE. Whoever finds the fault records
  * it and goes on with an answer that does no harm (a term that is not known, no

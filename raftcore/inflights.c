@@ -1,5 +1,5 @@
 /* inflights.c - messages with entries that were sent and not acknowledged.
- * Layer: raftcore. docs/raftcore-spec.md §3.5; etcd's tracker/inflights.go. */
+ * Layer: raftcore. raftcore/SPEC.md §3.5; etcd's tracker/inflights.go. */
 #include "raftcore/inflights.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* lease.c - the time during which no other leader can be elected.
- * Layer: raftcore. Thesis §6.4.1; docs/raftcore-spec.md §5.16.
+ * Layer: raftcore. Thesis §6.4.1; raftcore/SPEC.md §5.16.
  *
  * With lease-based reads, a node that hears from a leader promises not to vote
  * or campaign for election_tick ticks. A leader has a lease while a quorum is

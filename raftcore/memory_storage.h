@@ -1,6 +1,6 @@
 /* memory_storage.h - a storage that keeps everything in memory.
  * Layer: raftcore. One thread at a time, that of the node included.
- * docs/raftcore-spec.md §4.2; etcd: MemoryStorage.
+ * raftcore/SPEC.md §4.2; etcd: MemoryStorage.
  *
  * Many applications keep the log in memory as well as on disk: they write to
  * disk first, then here. For a Ready: rc_memory_storage_apply_snapshot(),

@@ -1,5 +1,5 @@
 /* message.c - messages and lists of them.
- * Layer: raftcore. docs/raftcore-spec.md §1.1, §1.2. */
+ * Layer: raftcore. raftcore/SPEC.md §1.1, §1.2. */
 #include "raftcore/message.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* message.h - messages between nodes, to a node itself, and to the threads that
  * write and apply for it.
- * Layer: raftcore. docs/raftcore-spec.md §1.1, §1.2; raftcore.h tells for each
+ * Layer: raftcore. raftcore/SPEC.md §1.1, §1.2; raftcore.h tells for each
  * type what it carries and which message responds to it. */
 #ifndef RAFTCORE_MESSAGE_H
 #define RAFTCORE_MESSAGE_H

@@ -1,5 +1,5 @@
 /* progress.c - what a leader knows of one member, and of all.
- * Layer: raftcore. docs/raftcore-spec.md §3.4; etcd's tracker/progress.go. */
+ * Layer: raftcore. raftcore/SPEC.md §3.4; etcd's tracker/progress.go. */
 #include "raftcore/progress.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* progress.h - what a leader knows of one member, and of all.
- * Layer: raftcore. docs/raftcore-spec.md §3.4; etcd: tracker.Progress.
+ * Layer: raftcore. raftcore/SPEC.md §3.4; etcd: tracker.Progress.
  *
  *     PROBE      where the member's log matches is not known: one message with
  *                entries, then wait for its response

@@ -1,5 +1,5 @@
 /* propose.c - a leader appends what is proposed.
- * Layer: raftcore. Thesis §4.1, §4.3; docs/raftcore-spec.md §5.9; etcd: the
+ * Layer: raftcore. Thesis §4.1, §4.3; raftcore/SPEC.md §5.9; etcd: the
  * MsgProp case of stepLeader. */
 #include <stdlib.h>
 

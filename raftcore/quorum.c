@@ -1,5 +1,5 @@
 /* quorum.c - majorities of one configuration, or of two at once.
- * Layer: raftcore. docs/raftcore-spec.md §3.1; etcd's quorum/. */
+ * Layer: raftcore. raftcore/SPEC.md §3.1; etcd's quorum/. */
 #include "raftcore/quorum.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* quorum.h - majorities of one configuration, or of two at once.
- * Layer: raftcore. Any thread; pure functions. Paper §6; docs/raftcore-spec.md
+ * Layer: raftcore. Any thread; pure functions. Paper §6; raftcore/SPEC.md
  * §3.1; etcd: quorum.MajorityConfig, quorum.JointConfig. */
 #ifndef RAFTCORE_QUORUM_H
 #define RAFTCORE_QUORUM_H

@@ -177,7 +177,7 @@
  * "log" is (index, log_term), the position and term of an entry. The term of a
  * message is its sender's unless said otherwise. A message of a higher term
  * first makes its receiver a follower in that term; one of a lower term is
- * ignored (both with exceptions: docs/raftcore-spec.md §5.5).
+ * ignored (both with exceptions: raftcore/SPEC.md §5.5).
  *
  * Elections (paper §5.2, thesis §9.6):
  *

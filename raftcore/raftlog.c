@@ -1,5 +1,5 @@
 /* raftlog.c - the log: looking up, committing and appending entries.
- * Layer: raftcore. docs/raftcore-spec.md §4.4; etcd's log.go. */
+ * Layer: raftcore. raftcore/SPEC.md §4.4; etcd's log.go. */
 #include "raftcore/raftlog.h"
 
 #include "base/assert.h"

@@ -1,6 +1,6 @@
 /* raftlog.h - the log: the storage's part, the unstable part behind it, and how
  * far it is committed and applied.
- * Layer: raftcore; inner. docs/raftcore-spec.md §4.4; etcd: raftLog.
+ * Layer: raftcore; inner. raftcore/SPEC.md §4.4; etcd: raftLog.
  *
  *          first          applied  applying  committed        last
  *            |               |         |         |              |

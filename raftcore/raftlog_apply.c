@@ -1,5 +1,5 @@
 /* raftlog_apply.c - the log: applying and reading entries.
- * Layer: raftcore. docs/raftcore-spec.md §4.4; etcd's log.go. */
+ * Layer: raftcore. raftcore/SPEC.md §4.4; etcd's log.go. */
 #include "base/assert.h"
 #include "raftcore/fatal.h"
 #include "raftcore/format.h"

@@ -1,5 +1,5 @@
 /* rawnode.c - a Raft node that its application drives: construction, events.
- * Layer: raftcore. docs/raftcore-spec.md §7.1; etcd's rawnode.go, bootstrap.go.
+ * Layer: raftcore. raftcore/SPEC.md §7.1; etcd's rawnode.go, bootstrap.go.
  */
 #include "raftcore/rawnode.h"
 

@@ -1,5 +1,5 @@
 /* rawnode.h - a Raft node that its application drives.
- * Layer: raftcore. One thread at a time. docs/raftcore-spec.md §6, §7; etcd:
+ * Layer: raftcore. One thread at a time. raftcore/SPEC.md §6, §7; etcd:
  * RawNode. raftcore.h has the loop around it, and its duties.
  *
  * Nothing here waits, starts threads, looks at clocks, writes or sends. What is

@@ -1,5 +1,5 @@
 /* rawnode_ready.c - a Raft node that its application drives: Ready and Advance.
- * Layer: raftcore. docs/raftcore-spec.md §6; etcd: HasReady,
+ * Layer: raftcore. raftcore/SPEC.md §6; etcd: HasReady,
  * readyWithoutAccept, acceptReady, Advance. */
 #include "base/assert.h"
 #include "raftcore/fatal.h"

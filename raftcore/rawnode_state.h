@@ -1,5 +1,5 @@
 /* rawnode_state.h - what a node keeps beside its core.
- * Layer: raftcore; inner. docs/raftcore-spec.md §6.2. */
+ * Layer: raftcore; inner. raftcore/SPEC.md §6.2. */
 #ifndef RAFTCORE_RAWNODE_STATE_H
 #define RAFTCORE_RAWNODE_STATE_H
 

@@ -1,5 +1,5 @@
 /* read_index.c - linearizable reads without a log entry.
- * Layer: raftcore. Paper §8, thesis §6.4; docs/raftcore-spec.md §5.16; etcd:
+ * Layer: raftcore. Paper §8, thesis §6.4; raftcore/SPEC.md §5.16; etcd:
  * sendMsgReadIndexResponse, releasePendingReadIndexMessages.
  *
  * A read may be served from a state that has applied the read's index: the

@@ -1,5 +1,5 @@
 /* read_queue.h - reads that wait until a quorum confirms their leader.
- * Layer: raftcore; inner. Thesis §6.4; docs/raftcore-spec.md §5.16; etcd's
+ * Layer: raftcore; inner. Thesis §6.4; raftcore/SPEC.md §5.16; etcd's
  * read_only.go.
  *
  * Reads are numbered from 1 on, anew in each term of a leader. Heartbeats carry

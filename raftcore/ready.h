@@ -1,5 +1,5 @@
 /* ready.h - the record of what an application has to do for its node.
- * Layer: raftcore. docs/raftcore-spec.md §6; etcd: Ready. */
+ * Layer: raftcore. raftcore/SPEC.md §6; etcd: Ready. */
 #ifndef RAFTCORE_READY_H
 #define RAFTCORE_READY_H
 

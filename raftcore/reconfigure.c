@@ -1,5 +1,5 @@
 /* reconfigure.c - computes the next configuration from a change.
- * Layer: raftcore. Paper §6, thesis §4.3; docs/raftcore-spec.md §3.6; etcd's
+ * Layer: raftcore. Paper §6, thesis §4.3; raftcore/SPEC.md §3.6; etcd's
  * confchange/confchange.go. */
 #include "raftcore/reconfigure.h"
 

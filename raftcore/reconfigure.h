@@ -1,6 +1,6 @@
 /* reconfigure.h - computes the next configuration from a change.
  * Layer: raftcore. Any thread, a tracker by one at a time. Paper §6, thesis
- * §4.3; docs/raftcore-spec.md §3.6; etcd: confchange.Changer.
+ * §4.3; raftcore/SPEC.md §3.6; etcd: confchange.Changer.
  *
  * A node does this for its application; these functions are for programs that
  * want to know beforehand. Each computes the next configuration from the

@@ -1,5 +1,5 @@
 /* restart.c - refuses a start at which the node would forget members.
- * Layer: raftcore. docs/raftcore-spec.md §5.1.
+ * Layer: raftcore. raftcore/SPEC.md §5.1.
  *
  * The storage has the members as of its snapshot, and no entry up to
  * config.applied is handed out again. A change between the two would never take

@@ -1,5 +1,5 @@
 /* roles.c - how a node becomes follower, pre-candidate, candidate and leader.
- * Layer: raftcore. Paper Figure 4; docs/raftcore-spec.md §5.2; etcd:
+ * Layer: raftcore. Paper Figure 4; raftcore/SPEC.md §5.2; etcd:
  * becomeFollower, becomePreCandidate, becomeCandidate, becomeLeader, reset. */
 #include "base/assert.h"
 #include "base/random.h"

@@ -1,5 +1,5 @@
 /* send.c - sender and term of a message, and the queue that it waits in.
- * Layer: raftcore. docs/raftcore-spec.md §5.4; etcd: send. */
+ * Layer: raftcore. raftcore/SPEC.md §5.4; etcd: send. */
 #include "base/assert.h"
 #include "raftcore/core.h"
 #include "raftcore/fatal.h"

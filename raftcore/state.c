@@ -1,5 +1,5 @@
 /* state.c - hard state, soft state, members, snapshots.
- * Layer: raftcore. docs/raftcore-spec.md §1.3, §2.4. */
+ * Layer: raftcore. raftcore/SPEC.md §1.3, §2.4. */
 #include "raftcore/state.h"
 
 #include <stdlib.h>

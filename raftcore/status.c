@@ -1,5 +1,5 @@
 /* status.c - the status of a node.
- * Layer: raftcore. docs/raftcore-spec.md §7.3; etcd's status.go. */
+ * Layer: raftcore. raftcore/SPEC.md §7.3; etcd's status.go. */
 
 #include "base/assert.h"
 #include "raftcore/rawnode.h"

@@ -1,6 +1,6 @@
 /* step.c - a message is processed: its term first, then what every role does
  * alike, then what this role does.
- * Layer: raftcore. Paper §5.1; docs/raftcore-spec.md §5.5, §5.6, §5.8; etcd:
+ * Layer: raftcore. Paper §5.1; raftcore/SPEC.md §5.5, §5.6, §5.8; etcd:
  * Step, stepLeader, stepCandidate, stepFollower. */
 #include <stdio.h>
 

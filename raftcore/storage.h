@@ -1,5 +1,5 @@
 /* storage.h - what a node reads of its log: functions of the application.
- * Layer: raftcore. docs/raftcore-spec.md §4.1; etcd: Storage.
+ * Layer: raftcore. raftcore/SPEC.md §4.1; etcd: Storage.
  *
  * The node reads through these, and the application writes what a Ready says.
  * They are called during calls of the node, on that thread, and must not call

@@ -1,5 +1,5 @@
 /* text.c - a text that grows, and Go's quoting.
- * Layer: raftcore. docs/raftcore-spec.md §8.1. */
+ * Layer: raftcore. raftcore/SPEC.md §8.1. */
 #include "raftcore/text.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* trace.c - the events of a node, for model checkers.
- * Layer: raftcore. docs/raftcore-spec.md §2.2; etcd's state_trace.go. */
+ * Layer: raftcore. raftcore/SPEC.md §2.2; etcd's state_trace.go. */
 #include "base/assert.h"
 #include "raftcore/core.h"
 

@@ -1,5 +1,5 @@
 /* trace.h - a hook for the events of a node, for model checkers.
- * Layer: raftcore. docs/raftcore-spec.md §2.2; etcd: TraceLogger.
+ * Layer: raftcore. raftcore/SPEC.md §2.2; etcd: TraceLogger.
  *
  * The hook runs after each event, on the thread that calls the node, and must
  * not call it. Events of one node are in order; to order those of several

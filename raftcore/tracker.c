@@ -1,5 +1,5 @@
 /* tracker.c - the members: their roles, votes and progress.
- * Layer: raftcore. docs/raftcore-spec.md §3.2, §3.3; etcd's tracker/tracker.go.
+ * Layer: raftcore. raftcore/SPEC.md §3.2, §3.3; etcd's tracker/tracker.go.
  */
 #include "raftcore/tracker.h"
 

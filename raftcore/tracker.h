@@ -1,5 +1,5 @@
 /* tracker.h - the members: their roles, votes and progress.
- * Layer: raftcore. docs/raftcore-spec.md §3.2, §3.3; etcd:
+ * Layer: raftcore. raftcore/SPEC.md §3.2, §3.3; etcd:
  * tracker.ProgressTracker.
  */
 #ifndef RAFTCORE_TRACKER_H

@@ -1,5 +1,5 @@
 /* transfer.c - a leader hands its leadership over.
- * Layer: raftcore. Thesis §3.10; docs/raftcore-spec.md §5.15; etcd: the
+ * Layer: raftcore. Thesis §3.10; raftcore/SPEC.md §5.15; etcd: the
  * MsgTransferLeader case of stepLeader.
  *
  * The leader brings the transferee's log up to its own end, taking no proposals

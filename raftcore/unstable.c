@@ -1,5 +1,5 @@
 /* unstable.c - the end of the log that is not known to be durable.
- * Layer: raftcore. docs/raftcore-spec.md §4.3; etcd's log_unstable.go. */
+ * Layer: raftcore. raftcore/SPEC.md §4.3; etcd's log_unstable.go. */
 #include "raftcore/unstable.h"
 
 #include "base/assert.h"

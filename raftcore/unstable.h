@@ -1,5 +1,5 @@
 /* unstable.h - the end of the log that is not known to be durable.
- * Layer: raftcore; inner. docs/raftcore-spec.md §4.3; etcd: unstable.
+ * Layer: raftcore; inner. raftcore/SPEC.md §4.3; etcd: unstable.
  *
  *     [ snapshot ][ entries in progress ][ entries not handed out ]
  *                  ^ offset               ^ offset_in_progress     ^ end

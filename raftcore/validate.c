@@ -1,5 +1,5 @@
 /* validate.c - reject messages that no correct peer can have sent.
- * Layer: raftcore. docs/raftcore-spec.md §14.
+ * Layer: raftcore. raftcore/SPEC.md §14.
  *
  * etcd trusts its peers and panics on several of these. Here bytes from
  * anywhere may be decoded and stepped: what would break an invariant is

@@ -1,5 +1,5 @@
 /* wire.h - messages, entries and states as bytes, in etcd's protobuf schema.
- * Layer: raftcore. Any thread. docs/raftcore-spec.md §1; raftpb.proto.
+ * Layer: raftcore. Any thread. raftcore/SPEC.md §1; raftpb.proto.
  *
  * Compatible with etcd's raftpb of both generators: all numbers of an entry are
  * written; a decoder takes missing fields as zero, skips unknown ones, and

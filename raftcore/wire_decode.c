@@ -1,6 +1,6 @@
 /* wire_decode.c - messages, entries and states from bytes, which may be
  * anything. Layer: raftcore. By protobuf-c (raftpb.proto);
- * docs/raftcore-spec.md §1, §14. */
+ * raftcore/SPEC.md §1, §14. */
 #include "base/assert.h"
 #include "raftcore/pb.h"
 #include "raftcore/wire.h"

@@ -1,5 +1,5 @@
 /* wire_encode.c - messages, entries and states to bytes.
- * Layer: raftcore. By protobuf-c (raftpb.proto); docs/raftcore-spec.md §1. */
+ * Layer: raftcore. By protobuf-c (raftpb.proto); raftcore/SPEC.md §1. */
 #include <stdlib.h>
 
 #include "base/assert.h"

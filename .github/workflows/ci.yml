@@ -27,7 +27,7 @@ jobs:
       # gcc 12's thread sanitizer knows no more bits of address randomization;
       # a container has this setting of its host.
       - run: sudo sysctl vm.mmap_rnd_bits=28
-      # Cages are tested, too (docs/cage.md).
+      # Cages are tested, too (docs/judge.md).
       - run: sudo sysctl -e kernel.apparmor_restrict_unprivileged_userns=0
       # Privileged: gdb and the sanitizers turn randomization off, and cages are
       # made of namespaces.

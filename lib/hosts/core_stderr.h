@@ -1,5 +1,5 @@
 /* core_stderr.h - logs nodes on standard error, as etcd's default logger.
- * Layer: hosts. Any thread. docs/raftcore-spec.md §8.3. */
+ * Layer: hosts. Any thread. raftcore/SPEC.md §8.3. */
 #ifndef HOSTS_CORE_STDERR_H
 #define HOSTS_CORE_STDERR_H
 

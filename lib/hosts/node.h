@@ -1,6 +1,6 @@
 /* node.h - a Raft node that several threads drive.
  * Layer: hosts. Plain pthreads and POSIX time: it runs simulated and real.
- * docs/raftcore-spec.md §7.2; etcd: Node.
+ * raftcore/SPEC.md §7.2; etcd: Node.
  *
  * rawnode.h behind a lock. Any thread may call anything at any time. A call
  * that can wait has a time limit in nanoseconds (NODE_FOREVER: none) and

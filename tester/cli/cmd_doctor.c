@@ -157,7 +157,7 @@ static bool check_limits(const struct options *options)
 
 static const char namespaces[] =
     "in a container: start it with --security-opt seccomp=unconfined; else see "
-    "docs/cage.md";
+    "docs/judge.md";
 
 static const struct {
     const char *what, *advice;
@@ -189,7 +189,7 @@ static const char *cage_advice(enum cage_part_id id)
         return "it needs the namespaces above";
     }
     return access(CAGE_BWRAP, F_OK) != 0 ? "apt-get install bubblewrap"
-                                         : "see docs/cage.md";
+                                         : "see docs/judge.md";
 }
 
 /* Who needs no cage is not advised to loosen a container for one. */
@@ -313,7 +313,7 @@ static int cmd_doctor(const struct options *options)
     good &= check_memory();
     good &= check_address_space();
     good &= check_limits(options);
-    puts("\nWhat keeps a Raft from your files and processes (docs/cage.md):");
+    puts("\nWhat keeps a Raft from your files and processes (docs/judge.md):");
     good &= check_cage(options);
     puts("\nSome runs need more, so their cage lacks something: 'debug' the "
          "namespaces,\n'test --real' the ban on new threads, a raftlab built "
@@ -339,7 +339,7 @@ const struct command command_doctor = {
     .usage = "doctor [OPTIONS]",
     .about =
         "Checks the compiler, gdb, memory, the shell's limits and the sandbox "
-        "(docs/cage.md), then compiles and runs a small plug-in, and tries "
+        "(docs/judge.md), then compiles and runs a small plug-in, and tries "
         "what 'make handin' and 'make play' need. If something "
         "is missing, it says what to do and exits with status 1.",
     .options = option_rows,

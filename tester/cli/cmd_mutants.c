@@ -228,7 +228,7 @@ const struct command command_mutants = {
              "has a stale entry.\n\n"
              "With --patch, it builds a patched solution without its "
              "assertions, and says at which seed the standard, directed and "
-             "swarm tests first fail (docs/kill-matrix.md). The exit status is "
+             "swarm tests first fail (tests/mutants/README.md). The exit status is "
              "0 if they catch the bug and 1 if it survives.\n\n"
              "Both forms count the runs of a default grade that a bug fails, "
              "and call one or two 'by luck'.",

@@ -328,7 +328,7 @@ const struct command command_replay = {
         "Repeats a run, event for event, as long as the code and the options "
         "are the same. Without arguments, it repeats the last failure with "
         "your code as it is now; raftlab remembers that failure in "
-        "~/.local/state/raftlab (XDG_STATE_HOME). Given a tape (docs/tape.md), "
+        "~/.local/state/raftlab (XDG_STATE_HOME). Given a tape (docs/reports.md), "
         "it repeats the recorded actions and compares the two runs.\n\n"
         "Each line of the log shows the virtual time, the server and the "
         "topic. On a terminal with at least 100 columns, each server gets its "

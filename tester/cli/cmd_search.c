@@ -171,7 +171,7 @@ const struct command command_search = {
              "one numbering of the servers, until one breaks a rule. It "
              "confirms the finding with 20 seeds, "
              "shortens it and writes it as a scenario for 'raftlab run'. For a "
-             "key/value service, the steps include clerk calls. docs/search.md "
+             "key/value service, the steps include clerk calls. docs/faults.md "
              "says what a search can miss.",
     .options = option_rows,
     .defaults = {.interactive = true,

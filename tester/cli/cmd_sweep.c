@@ -1,5 +1,5 @@
 /* cmd_sweep.c - raftlab sweep: plug-ins x tests x seeds x policies, in shards.
- * Layer: tester/cli. docs/sweeps.md is the manual.
+ * Layer: tester/cli. docs/hunt.md is the manual.
  *
  * The result files are the only state, and no engine is asked whether a shard
  * has succeeded. Each round hands the driver the shards that have no file, so
@@ -266,7 +266,7 @@ const struct command command_sweep = {
              "sweep -o FOLDER [OPTIONS]",
     .about =
         "Runs each test with each plug-in (by default the reference), seed and "
-        "policy, divided into shards (docs/sweeps.md). The second form resumes "
+        "policy, divided into shards (docs/hunt.md). The second form resumes "
         "a sweep; the options from --seed to --shard-seeds are then fixed. The "
         "exit status is 3 if no run applied, or if none failed but shards are "
         "missing.\n\n"

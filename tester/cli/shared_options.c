@@ -93,7 +93,7 @@ const struct option_row run_options[] = OPT_LIST(
     OPT_CUSTOM("--policy", "POLICY", store_policy,
                "how threads are scheduled: random (the default), fifo, pct, "
                "pos, surw (experimental), stall, stall-long, or mixed to let "
-               "the seed choose (docs/schedules.md)"),
+               "the seed choose (docs/faults.md)"),
     OPT_ALSO(check_options), OPT_ALSO(state_option),
     OPT_FLAG("--require-optional", settings.requires_optional,
              "as in a grade, fail a test that needs an optional feature which "
@@ -340,7 +340,7 @@ const char about_names[] =
     "for each seed. 'unordered', for services that execute commands "
     "out of order, is not graded. 'raftlab labs' lists the parts of the other "
     "labs. Prefix a year to use "
-    "that year's names, as in 2025:4B (docs/names.md).";
+    "that year's names, as in 2025:4B (docs/labs.md).";
 
 const char about_verdicts[] =
     "Verdicts other than pass:\n"

@@ -1,5 +1,5 @@
 /* case_file.h - one failure as a tar file, from which staff can repeat it.
- * Layer: tester/grade. What it holds: docs/appeals.md. */
+ * Layer: tester/grade. What it holds: docs/judge.md. */
 #ifndef TESTER_GRADE_CASE_FILE_H
 #define TESTER_GRADE_CASE_FILE_H
 

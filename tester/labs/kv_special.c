@@ -120,7 +120,7 @@ static void require_waiting(struct cluster *c, const struct background *put,
 }
 
 /* Does the call return? A server of the minority may force an election first:
- * docs/oracles.md, "How long a test waits". */
+ * tester/cluster/oracle/README.md, "How long a test waits". */
 static void require_return(struct cluster *c, const struct background *waiting)
 {
     for (int i = 0; i < 6000 && !waiting->returned; i++) {

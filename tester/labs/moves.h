@@ -1,5 +1,5 @@
 /* moves.h - rounds of faults in which shards move, for both sharded services.
- * Layer: tester/labs. docs/shards.md. Call it on the test's own thread. */
+ * Layer: tester/labs. docs/labs.md. Call it on the test's own thread. */
 #ifndef TESTER_LABS_MOVES_H
 #define TESTER_LABS_MOVES_H
 

@@ -1,5 +1,5 @@
 /* phases_shardkv.c - each fault at each phase of a move between two groups.
- * Layer: tester/labs. Scenario and reasons: docs/shards.md. */
+ * Layer: tester/labs. Scenario and reasons: docs/labs.md. */
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/clients/ownership.h"
 #include "tester/cluster/harness/control.h"

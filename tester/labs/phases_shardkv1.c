@@ -1,5 +1,5 @@
 /* phases_shardkv1.c - a controller stops at each phase of a change or recovery.
- * Layer: tester/labs. Scenario and reasons: docs/shards.md. */
+ * Layer: tester/labs. Scenario and reasons: docs/labs.md. */
 #include "tester/cluster/harness/clients/history.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/labs/deployment.h"

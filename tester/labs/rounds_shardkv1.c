@@ -1,5 +1,5 @@
 /* rounds_shardkv1.c - controllers that work among the faults of a round, and
- * are interrupted, replaced or opposed. Layer: tester/labs. docs/shards.md. */
+ * are interrupted, replaced or opposed. Layer: tester/labs. docs/labs.md. */
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/clients/controllers.h"
 #include "tester/cluster/harness/clients/layout.h"

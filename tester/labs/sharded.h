@@ -1,5 +1,5 @@
 /* sharded.h - what the tests of part shardkv share: groups, keys, users.
- * Layer: tester/labs. docs/shards.md. */
+ * Layer: tester/labs. docs/labs.md. */
 #ifndef TESTER_LABS_SHARDED_H
 #define TESTER_LABS_SHARDED_H
 

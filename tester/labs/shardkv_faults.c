@@ -1,6 +1,6 @@
 /* shardkv_faults.c - a fault at each step of a move, a long outage, and moves
  * of unusual keys and values.
- * Layer: tester/labs. docs/shards.md; clauses: docs/raft-contract.md. */
+ * Layer: tester/labs. docs/labs.md; clauses: docs/raft-contract.md. */
 #include "tester/cluster/harness/clients/ownership.h"
 #include "tester/cluster/harness/clients/values.h"
 #include "tester/cluster/harness/flows.h"

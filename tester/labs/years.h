@@ -1,5 +1,5 @@
 /* years.h - what the Go labs of each year call a test and its part.
- * Layer: tester/labs. docs/names.md. */
+ * Layer: tester/labs. docs/labs.md. */
 #ifndef TESTER_LABS_YEARS_H
 #define TESTER_LABS_YEARS_H
 

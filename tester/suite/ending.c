@@ -76,7 +76,7 @@ static void note_fallbacks(void)
             "note: some runs were slower because no process could be reused: "
             "%zu as the plug-in maps memory or sets limits, %zu as a rewind "
             "failed, %zu as a run was slow or did not pass in a reused one "
-            "(docs/cage.md)",
+            "(docs/judge.md)",
             runs.unsuited, runs.unrewound, runs.repeated);
     }
 }

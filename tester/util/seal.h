@@ -1,5 +1,5 @@
 /* seal.h - hashes (SHA-256) and signatures (Ed25519), by libsodium.
- * Layer: tester/util. docs/appeals.md. */
+ * Layer: tester/util. docs/judge.md. */
 #ifndef TESTER_UTIL_SEAL_H
 #define TESTER_UTIL_SEAL_H
 

@@ -1,5 +1,5 @@
 /* bench_raftcore.c - how fast raftcore is, and how large.
- * Layer: tests. The clusters of docs/raftcore-spec.md §13.2: messages are
+ * Layer: tests. The clusters of raftcore/SPEC.md §13.2: messages are
  * handed over directly, one thread, memory storage, compaction each 20,000
  * entries. */
 #include "tests/bench/bench_raftcore.h"

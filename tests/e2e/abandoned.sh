@@ -4,7 +4,7 @@
 # covers: tester/cluster/harness/stalled_body.* tester/suite/suite.c course/labs/kvraft/stages
 #
 # A run that ended before its test did has not passed: neither under long stalls
-# (docs/schedules.md) nor in the check for races (docs/scoring.md).
+# (docs/faults.md) nor in the check for races (docs/grading.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

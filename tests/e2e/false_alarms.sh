@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # group: none
 #
-# Does the tester ever accuse a right Raft? Sweeps (docs/sweeps.md) each of this
+# Does the tester ever accuse a right Raft? Sweeps (docs/hunt.md) each of this
 # repository, and each variant of tests/mutants/right/: the Raft tests under two
 # policies; then, with a tenth of the seeds, the services, and crashes at any save,
 # request or reply. Stops at the first failure. With the same build and SEEDS it

@@ -3,7 +3,7 @@
 # covers: tester/grade/class tests/support/gradebooks.py
 #
 # The file for import changes only the scores that a batch has given, whichever
-# platforms the download and the grade book come from (docs/downloads.md).
+# platforms the download and the grade book come from (docs/submissions.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,7 +3,7 @@
 # covers: tester/run/intake tester/grade/sheet.* tester/grade/standing.* tests/data/class
 #
 # Code that can hide from the race detector earns nothing in that check until the staff
-# accept it (docs/scoring.md).
+# accept it (docs/grading.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,7 +3,7 @@
 # covers: tester/grade/print_sheet.c tester/cli/cmd_grade.c tester/run/setup/last_failure.c
 # needs: mutants/raft/01-*.so
 #
-# A grade remembers the failure that it shows, and no other (docs/scoring.md).
+# A grade remembers the failure that it shows, and no other (docs/grading.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh

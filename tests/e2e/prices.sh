@@ -3,7 +3,7 @@
 # covers: tester/cluster/harness/lower_labs.* tester/cluster/harness/clients/reconfigure.*
 # covers: sim/race/layers.* tools/mutants/prices.py tests/data/stacks
 #
-# A flaw is priced in its own lab (docs/scoring.md): in a lab above, it costs points only by
+# A flaw is priced in its own lab (docs/grading.md): in a lab above, it costs points only by
 # that lab's rules, and is otherwise a warning. make prices measures every mutant.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -6,7 +6,7 @@
 # thorough-needs: mutants/schedule/snapshot-in-*.so race/start-*.so race/get-state-*.so
 #
 # Policies and --every-access, as a user sees them: they accuse no right Raft, each run
-# can be repeated, and they find what docs/schedules.md says they are for.
+# can be repeated, and they find what docs/faults.md says they are for.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -5,7 +5,7 @@
 # needs: mutants/shardkv/01-*.so
 # thorough-needs: mutants/shardkv/17-*.so mutants/raft/03-*.so pulling.so
 #
-# The labs of docs/shards.md: two right services pass, and groups work in logs,
+# The labs of docs/labs.md: two right services pass, and groups work in logs,
 # tapes and scenarios. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2

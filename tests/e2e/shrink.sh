@@ -8,7 +8,7 @@
 # thorough-needs: mutants/kv/12-*.so mutants/kv/14-*.so mutants/student/22-*.so
 # thorough-needs: mutants/student/12-*.so race/get-state-*.so
 #
-# raftlab shrink and why, and the stories of test, grade and replay (docs/shrink.md).
+# raftlab shrink and why, and the stories of test, grade and replay (docs/finding-bugs.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh

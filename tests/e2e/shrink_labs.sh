@@ -7,7 +7,7 @@
 # needs: mutants/shardkv/01-*.so mutants/shardkv/05-*.so mutants/shardkv/12-*.so
 # needs: mutants/shardkv/08-*.so mutants/shardkv/33-*.so mutants/shardkv/34-*.so mutants/services/27-*.so
 #
-# Failures of every kind of lab shrink, and their steps say what happened (docs/shrink.md).
+# Failures of every kind of lab shrink, and their steps say what happened (docs/finding-bugs.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh

@@ -5,7 +5,7 @@
 # covers: tester/cluster/calls tester/cluster/harness/clients
 # needs: mutants/services/10-*.so mutants/services/45-*.so mutants/kv/10-*.so
 #
-# A call that hangs shrinks in every lab, and the result spares the reference (docs/shrink.md).
+# A call that hangs shrinks in every lab, and the result spares the reference (docs/finding-bugs.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh

@@ -78,7 +78,7 @@ cpu_ms() {
         '{ sub(/.*\) /, ""); n += $12 + $13 + $14 + $15 } END { print n * 1000 / hz }'
 }
 
-# For docs/sweeps.md: what a shard of one short run costs.
+# For docs/hunt.md: what a shard of one short run costs.
 test_cost() {
     local driver before shards=48
     for driver in --driver=local --hosts=n1,n2,n3,n4 --driver=slurm; do

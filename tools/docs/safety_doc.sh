@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the codes of the rules that have the trait SAFETY, for docs/scoring.md.
+# Prints the codes of the rules that have the trait SAFETY, for docs/grading.md.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 

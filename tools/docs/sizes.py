@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the sizes of the core and of the optional folders, for docs/architecture.md.
+"""Prints the sizes of the core and of the optional folders, for ARCHITECTURE.md.
 
 Usage, in the root of a built checkout: tools/docs/sizes.py CORE_FOLDER...
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures what the mutants cost that break only rules of form (docs/scoring.md).
+"""Measures what the mutants cost that break only rules of form (docs/grading.md).
 
 Usage: tools/mutants/form.py [--each COUNT] [--seed SEED] [LAB | PATCH]...
 

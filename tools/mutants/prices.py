@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures what the mutants of a lower lab cost in the labs that run on it (docs/scoring.md).
+"""Measures what the mutants of a lower lab cost in the labs that run on it (docs/grading.md).
 
 Usage: tools/mutants/prices.py [--each COUNT] [--seed SEED] [STACK | PATCH]...
 

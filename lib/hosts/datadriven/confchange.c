@@ -1,5 +1,5 @@
 /* confchange.c - the environment of files that change a configuration.
- * Layer: hosts/datadriven. docs/raftcore-spec.md §9. */
+ * Layer: hosts/datadriven. raftcore/SPEC.md §9. */
 #include <stdlib.h>
 #include <string.h>
 

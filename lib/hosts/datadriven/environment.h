@@ -1,5 +1,5 @@
 /* environment.h - what directives act on: a cluster, a quorum, a configuration.
- * Layer: hosts/datadriven. docs/raftcore-spec.md §9. */
+ * Layer: hosts/datadriven. raftcore/SPEC.md §9. */
 #ifndef HOSTS_DATADRIVEN_ENVIRONMENT_H
 #define HOSTS_DATADRIVEN_ENVIRONMENT_H
 

@@ -1,6 +1,6 @@
 /* interaction.h - scenario files that drive a cluster of nodes, message by
  * message.
- * Layer: hosts/datadriven; inner. docs/raftcore-spec.md §9; etcd: rafttest.
+ * Layer: hosts/datadriven; inner. raftcore/SPEC.md §9; etcd: rafttest.
  *
  *     interaction.c           the environment; which function runs a command
  *     interaction_add.c       add-nodes

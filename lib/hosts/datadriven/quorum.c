@@ -1,5 +1,5 @@
 /* quorum.c - the environment of files that compute what a majority has
- * committed, or how a vote ends. Layer: hosts/datadriven. docs/raftcore-spec.md
+ * committed, or how a vote ends. Layer: hosts/datadriven. raftcore/SPEC.md
  * §9.
  */
 #include <inttypes.h>

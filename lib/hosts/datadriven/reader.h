@@ -1,6 +1,6 @@
 /* reader.h - parses scenario files: directives, their input, their expected
  * output.
- * Layer: hosts/datadriven. docs/raftcore-spec.md §9; the format of
+ * Layer: hosts/datadriven. raftcore/SPEC.md §9; the format of
  * cockroachdb's datadriven package. */
 #ifndef HOSTS_DATADRIVEN_READER_H
 #define HOSTS_DATADRIVEN_READER_H

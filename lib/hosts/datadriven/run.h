@@ -1,6 +1,6 @@
 /* run.h - runs a scenario file: compares its output, or rewrites it.
  * Layer: hosts/datadriven. One thread: the fatal hook of raftcore is taken.
- * docs/raftcore-spec.md §9. */
+ * raftcore/SPEC.md §9. */
 #ifndef HOSTS_DATADRIVEN_RUN_H
 #define HOSTS_DATADRIVEN_RUN_H
 

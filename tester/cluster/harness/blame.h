@@ -3,7 +3,7 @@
  *
  * A flaw of a lower lab costs points in that lab, and a flaw of form in the
  * tests that are about its rule. Elsewhere either is a warning and the run goes
- * on, so that it can still show harm (docs/scoring.md).
+ * on, so that it can still show harm (docs/grading.md).
  *
  * A check that tests of different subjects share therefore goes through this
  * header, and a test lists in .about the rules of form by which such checks may

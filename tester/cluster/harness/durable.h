@@ -1,5 +1,5 @@
 /* durable.h - what was applied stays saved on a majority of the servers.
- * Layer: tester/cluster/harness. docs/oracles.md, "What the disks hold", has
+ * Layer: tester/cluster/harness. tester/cluster/oracle/README.md, "What the disks hold", has
  * the argument.
  *
  * Without this rule a lost entry shows only if the wrong servers then elect a

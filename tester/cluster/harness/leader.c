@@ -9,7 +9,7 @@
 #include "tester/cluster/harness/server_calls.h"
 #include "tester/cluster/harness/servers.h"
 
-/* 60 s: docs/oracles.md, "How long a test waits". */
+/* 60 s: tester/cluster/oracle/README.md, "How long a test waits". */
 enum { ROUNDS = 120, ROUND_MS = 450, ROUND_SPREAD_MS = 100 };
 
 static bool ask(struct cluster *c, int index, struct raft_state *state)

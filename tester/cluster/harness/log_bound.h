@@ -1,6 +1,6 @@
 /* log_bound.h - the oracle for S4 and M4: a service keeps its saved log small.
  * Layer: tester/cluster/harness, internal. Why no correct service breaks the
- * rule: docs/oracles.md, "The size of the log".
+ * rule: tester/cluster/oracle/README.md, "The size of the log".
  *
  * These run as framework code on threads of servers, and never wait. They do
  * nothing on real threads. */

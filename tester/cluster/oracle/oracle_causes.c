@@ -1,6 +1,6 @@
 /* oracle_causes.c - rules about what a server can know when it acts.
  * Layer: tester/cluster/oracle. See oracle_causes.h; arguments:
- * docs/oracles.md.
+ * tester/cluster/oracle/README.md.
  *
  * Each host has a vector clock: how many marks and how many saves of each
  * server lie in its past. A server makes a mark when something begins on it

@@ -255,7 +255,7 @@ void put_proposal(const struct witness *w, struct text *text,
                  : !messages ? "the saved state"
                              : "the messages and the saved state",
                  to.has_open ? "complete" : "check",
-                 to.has_open ? " (docs/messages.md)" : "",
+                 to.has_open ? " (docs/diagnosis.md)" : "",
                  before[0] ? "replace your line" : "add it to your code",
                  (int)strlen(to.pairs) - 2, to.pairs + 1);
     }

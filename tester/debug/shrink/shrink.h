@@ -1,5 +1,5 @@
 /* shrink.h - makes a failing run as short as it can be.
- * Layer: tester/debug/shrink. docs/shrink.md. The index of the folder:
+ * Layer: tester/debug/shrink. docs/finding-bugs.md. The index of the folder:
  *
  *     key.h          when two runs fail in the same way
  *     prober.h       runs candidates; ddmin.h chooses them

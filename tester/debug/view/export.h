@@ -1,4 +1,4 @@
-/* export.h - a tape in the formats of other tools (docs/tape.md, "Exports").
+/* export.h - a tape in the formats of other tools (docs/reports.md, "Exports").
  * Layer: tester/debug/view; includes tester/cluster/tape. Each reads the rest
  * of the tape. Errors are left in the stream and in the tape. */
 #ifndef TESTER_DEBUG_VIEW_EXPORT_H

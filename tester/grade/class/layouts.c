@@ -1,5 +1,5 @@
 /* layouts.c - how each platform names the entries of a download.
- * Layer: tester/grade/class. See layouts.h; docs/downloads.md lists the
+ * Layer: tester/grade/class. See layouts.h; docs/submissions.md lists the
  * forms. */
 #include "tester/grade/class/layouts.h"
 

@@ -1,5 +1,5 @@
 /* choose.h - decides which sources of an upload make up the solution.
- * Layer: tester/run/intake. Thread-safe; nothing blocks. docs/downloads.md
+ * Layer: tester/run/intake. Thread-safe; nothing blocks. docs/submissions.md
  * states the rules. */
 #ifndef TESTER_RUN_INTAKE_CHOOSE_H
 #define TESTER_RUN_INTAKE_CHOOSE_H

@@ -1,5 +1,5 @@
 /* opt_out.h - the names by which code can switch the race detector off, or can
- * tell that it was built for it (docs/scoring.md).
+ * tell that it was built for it (docs/grading.md).
  * Layer: tester/run/intake. Thread-safe; nothing blocks. */
 #ifndef TESTER_RUN_INTAKE_OPT_OUT_H
 #define TESTER_RUN_INTAKE_OPT_OUT_H

@@ -1,6 +1,6 @@
 /* submission.h - the solution within what a student has handed in.
  * Layer: tester/run/intake. Not thread-safe; blocks on the disk. Every command
- * that takes sources reads them here: docs/downloads.md. */
+ * that takes sources reads them here: docs/submissions.md. */
 #ifndef TESTER_RUN_INTAKE_SUBMISSION_H
 #define TESTER_RUN_INTAKE_SUBMISSION_H
 

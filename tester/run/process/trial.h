@@ -1,4 +1,4 @@
-/* trial.h - the trial run that policy surw needs: docs/schedules.md.
+/* trial.h - the trial run that policy surw needs: docs/faults.md.
  * Layer: tester/run/process. */
 #ifndef TESTER_RUN_PROCESS_TRIAL_H
 #define TESTER_RUN_PROCESS_TRIAL_H

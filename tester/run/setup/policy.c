@@ -4,7 +4,7 @@
 
 enum sim_policy policy_of_mix(uint64_t seed)
 {
-    /* By the last digit of the seed. The shares: docs/schedules.md. */
+    /* By the last digit of the seed. The shares: docs/faults.md. */
     static const enum sim_policy turns[] = {
         SIM_STALL,  SIM_RANDOM, SIM_STALL,      SIM_STALL_LONG, SIM_PCT,
         SIM_RANDOM, SIM_STALL,  SIM_STALL_LONG, SIM_POS,        SIM_RANDOM,

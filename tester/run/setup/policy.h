@@ -1,4 +1,4 @@
-/* policy.h - the policy (docs/schedules.md) and other settings of a run.
+/* policy.h - the policy (docs/faults.md) and other settings of a run.
  * Layer: tester/run/setup. */
 #ifndef TESTER_RUN_SETUP_POLICY_H
 #define TESTER_RUN_SETUP_POLICY_H

@@ -1,5 +1,5 @@
 /* driver.h - starts and stops the script that hands shards to an engine.
- * Layer: tester/suite/sweep. What such a script gets and does: docs/sweeps.md.
+ * Layer: tester/suite/sweep. What such a script gets and does: docs/hunt.md.
  */
 #ifndef TESTER_SUITE_SWEEP_DRIVER_H
 #define TESTER_SUITE_SWEEP_DRIVER_H

@@ -1,5 +1,5 @@
 /* plan.h - what a sweep runs, and how it is split into shards.
- * Layer: tester/suite/sweep. The format and the folder: docs/sweeps.md.
+ * Layer: tester/suite/sweep. The format and the folder: docs/hunt.md.
  *
  * A shard is all tests for one plug-in, one policy and one block of seeds. Its
  * number alone says which. */

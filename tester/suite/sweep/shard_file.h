@@ -1,5 +1,5 @@
 /* shard_file.h - the result of one shard: a line of JSON, in shards/N.json.
- * Layer: tester/suite/sweep. The format: docs/sweeps.md. */
+ * Layer: tester/suite/sweep. The format: docs/hunt.md. */
 #ifndef TESTER_SUITE_SWEEP_SHARD_FILE_H
 #define TESTER_SUITE_SWEEP_SHARD_FILE_H
 

@@ -1,6 +1,6 @@
 /* sweep_folder.h - makes the plan and the folder of a sweep from the command
  * line.
- * Layer: tester/suite/sweep. What the folder holds: docs/sweeps.md. */
+ * Layer: tester/suite/sweep. What the folder holds: docs/hunt.md. */
 #ifndef TESTER_SUITE_SWEEP_SWEEP_FOLDER_H
 #define TESTER_SUITE_SWEEP_SWEEP_FOLDER_H
 

@@ -1,6 +1,6 @@
 /* test_broken.c - whatever a storage answers, a node answers with an error that
  * says what is wrong, and a member that lost its log is caught up.
- * Layer: tests. docs/raftcore-spec.md §4.1, §11. */
+ * Layer: tests. raftcore/SPEC.md §4.1, §11. */
 #include "tests/support/rc_node.h"
 #include "tests/support/suites.h"
 

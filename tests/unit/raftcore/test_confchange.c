@@ -1,5 +1,5 @@
 /* test_confchange.c - the arithmetic of configuration changes.
- * Layer: tests. docs/raftcore-spec.md §1.3, §3.6 and §10. */
+ * Layer: tests. raftcore/SPEC.md §1.3, §3.6 and §10. */
 #include "base/random.h"
 #include "raftcore/reconfigure.h"
 #include "tests/support/rc_helper.h"

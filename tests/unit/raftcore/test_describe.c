@@ -1,5 +1,5 @@
 /* test_describe.c - entries, messages and states as text.
- * Layer: tests. docs/raftcore-spec.md §8.1, §8.2, §10; §12: ids
+ * Layer: tests. raftcore/SPEC.md §8.1, §8.2, §10; §12: ids
  * of 10 and more, quoting. */
 #include "raftcore/describe.h"
 #include "raftcore/wire.h"

@@ -1,5 +1,5 @@
 /* test_election.c - terms, timeouts, campaigns and votes of a core.
- * Layer: tests. docs/raftcore-spec.md §5.1 to §5.8, §5.10. */
+ * Layer: tests. raftcore/SPEC.md §5.1 to §5.8, §5.10. */
 #include <check.h>
 
 #include "tests/support/rc_network.h"

@@ -1,6 +1,6 @@
 /* test_entry.c - entries, their sizes, and runs that several hold; states
  * and sets of ids.
- * Layer: tests. docs/raftcore-spec.md §1.2, §1.3, §2.4, §10. */
+ * Layer: tests. raftcore/SPEC.md §1.2, §1.3, §2.4, §10. */
 #include <string.h>
 
 #include "base/random.h"

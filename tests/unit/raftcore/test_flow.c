@@ -1,5 +1,5 @@
 /* test_flow.c - how much a leader sends to a member, and when it pauses.
- * Layer: tests. docs/raftcore-spec.md §3.4, §3.5, §5.11. */
+ * Layer: tests. raftcore/SPEC.md §3.4, §3.5, §5.11. */
 #include <check.h>
 #include <string.h>
 

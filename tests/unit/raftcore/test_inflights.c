@@ -1,5 +1,5 @@
 /* test_inflights.c - messages that were sent and not acknowledged.
- * Layer: tests. docs/raftcore-spec.md §3.5 and §10. */
+ * Layer: tests. raftcore/SPEC.md §3.5 and §10. */
 #include "base/random.h"
 #include "raftcore/inflights.h"
 #include "tests/support/rc_helper.h"

@@ -1,6 +1,6 @@
 /* test_input.c - messages that no core sends: each is rejected, and no message
  * from the network breaks an invariant.
- * Layer: tests. docs/raftcore-spec.md §2.5 and §14. */
+ * Layer: tests. raftcore/SPEC.md §2.5 and §14. */
 #include "base/random.h"
 #include "tests/support/rc_node.h"
 #include "tests/support/seeds.h"

@@ -1,6 +1,6 @@
 /* test_lease.c - a leader checks its quorum, and nodes within its lease ignore
  * requests for votes.
- * Layer: tests. docs/raftcore-spec.md §5.3, §5.5, §5.8; Paper: §6; thesis
+ * Layer: tests. raftcore/SPEC.md §5.3, §5.5, §5.8; Paper: §6; thesis
  * §4.2.3, §6.2. */
 #include <check.h>
 

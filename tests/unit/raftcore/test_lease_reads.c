@@ -1,6 +1,6 @@
 /* test_lease_reads.c - a lease-based read is never stale while all nodes tick
  * at one rate.
- * Layer: tests. docs/raftcore-spec.md §5.16. An election takes 10 ticks. */
+ * Layer: tests. raftcore/SPEC.md §5.16. An election takes 10 ticks. */
 #include <string.h>
 
 #include "tests/support/rc_node.h"

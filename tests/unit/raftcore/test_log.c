@@ -1,5 +1,5 @@
 /* test_log.c - the log: what it has, what is added, committed, read.
- * Layer: tests. docs/raftcore-spec.md §4.4 and §10. Handing out what is
+ * Layer: tests. raftcore/SPEC.md §4.4 and §10. Handing out what is
  * committed: test_log_apply.c. */
 #include "raftcore/raftlog.h"
 #include "tests/support/rc_helper.h"

@@ -1,5 +1,5 @@
 /* test_log_apply.c - the log: what is handed out to be applied, and reading.
- * Layer: tests. docs/raftcore-spec.md §4.4 and §10. */
+ * Layer: tests. raftcore/SPEC.md §4.4 and §10. */
 #include "raftcore/raftlog.h"
 #include "tests/support/rc_helper.h"
 #include "tests/support/suites.h"

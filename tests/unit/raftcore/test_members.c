@@ -1,5 +1,5 @@
 /* test_members.c - changes of the configuration.
- * Layer: tests. docs/raftcore-spec.md §3.6, §5.9, §5.13, §5.14. */
+ * Layer: tests. raftcore/SPEC.md §3.6, §5.9, §5.13, §5.14. */
 #include <string.h>
 
 #include "raftcore/describe.h"

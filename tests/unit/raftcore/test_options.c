@@ -1,6 +1,6 @@
 /* test_options.c - what a configuration may be, and where this core does
  * otherwise than etcd's when asked to.
- * Layer: tests. docs/raftcore-spec.md §2.2 and §11. For keep_going_after_loss
+ * Layer: tests. raftcore/SPEC.md §2.2 and §11. For keep_going_after_loss
  * see test_input.c. */
 #include "tests/support/rc_node.h"
 #include "tests/support/suites.h"

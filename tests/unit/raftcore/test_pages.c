@@ -1,6 +1,6 @@
 /* test_pages.c - limits in bytes: of messages, of batches to be applied, of
  * uncommitted entries.
- * Layer: tests. docs/raftcore-spec.md §1.3, §4.4, §5.9, §5.11, §6.3. */
+ * Layer: tests. raftcore/SPEC.md §1.3, §4.4, §5.9, §5.11, §6.3. */
 #include <string.h>
 
 #include "tests/support/rc_node.h"

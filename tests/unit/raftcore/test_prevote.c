@@ -1,5 +1,5 @@
 /* test_prevote.c - asking first whether an election could be won.
- * Layer: tests. docs/raftcore-spec.md §5.2, §5.5 to §5.7; thesis §9.6. */
+ * Layer: tests. raftcore/SPEC.md §5.2, §5.5 to §5.7; thesis §9.6. */
 #include <check.h>
 
 #include "tests/support/rc_network.h"

@@ -1,5 +1,5 @@
 /* test_propose.c - what becomes of a proposal, and how much is taken.
- * Layer: tests. docs/raftcore-spec.md §5.8, §5.9. */
+ * Layer: tests. raftcore/SPEC.md §5.8, §5.9. */
 #include <check.h>
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* test_quorum.c - what majorities have committed and how they vote.
- * Layer: tests. docs/raftcore-spec.md §3.1, §9 and §10. */
+ * Layer: tests. raftcore/SPEC.md §3.1, §9 and §10. */
 #include "base/random.h"
 #include "hosts/datadriven/run.h"
 #include "raftcore/describe.h"

@@ -1,6 +1,6 @@
 /* test_rawnode.c - what a node asks its application to do, and what it says
  * of itself.
- * Layer: tests. docs/raftcore-spec.md §2.4, §5.1, §6, §7. */
+ * Layer: tests. raftcore/SPEC.md §2.4, §5.1, §6, §7. */
 #include "raftcore/describe.h"
 #include "tests/support/rc_node.h"
 #include "tests/support/suites.h"

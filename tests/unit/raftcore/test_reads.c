@@ -1,5 +1,5 @@
 /* test_reads.c - reads that see everything that was committed before them.
- * Layer: tests. docs/raftcore-spec.md §5.16; thesis §6.4. */
+ * Layer: tests. raftcore/SPEC.md §5.16; thesis §6.4. */
 #include "tests/support/rc_node.h"
 #include "tests/support/suites.h"
 

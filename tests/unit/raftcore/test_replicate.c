@@ -1,5 +1,5 @@
 /* test_replicate.c - a leader replicates its log and commits entries.
- * Layer: tests. docs/raftcore-spec.md §5.8, §5.11; Paper: §5.3, §5.4. */
+ * Layer: tests. raftcore/SPEC.md §5.8, §5.11; Paper: §5.3, §5.4. */
 #include <check.h>
 #include <string.h>
 

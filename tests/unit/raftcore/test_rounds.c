@@ -1,5 +1,5 @@
 /* test_rounds.c - elections among several cores; learners; what is late.
- * Layer: tests. docs/raftcore-spec.md §5.2 to §5.10. Even loop
+ * Layer: tests. raftcore/SPEC.md §5.2 to §5.10. Even loop
  * indexes: without pre-vote, odd: with it. */
 #include <check.h>
 

@@ -1,5 +1,5 @@
 /* test_snapshot.c - snapshots, as they are sent and taken over.
- * Layer: tests. docs/raftcore-spec.md §5.11 to §5.13. */
+ * Layer: tests. raftcore/SPEC.md §5.11 to §5.13. */
 #include "tests/support/rc_node.h"
 #include "tests/support/suites.h"
 

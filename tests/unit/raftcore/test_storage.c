@@ -1,5 +1,5 @@
 /* test_storage.c - the storage that keeps everything in memory.
- * Layer: tests. docs/raftcore-spec.md §4.1, §4.2 and §10. */
+ * Layer: tests. raftcore/SPEC.md §4.1, §4.2 and §10. */
 #include "tests/support/rc_helper.h"
 #include "tests/support/suites.h"
 

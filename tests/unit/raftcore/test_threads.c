@@ -1,6 +1,6 @@
 /* test_threads.c - only the threads of a node itself speak in their names,
  * and only of what was handed out to them.
- * Layer: tests. docs/raftcore-spec.md §6.3 and §14. */
+ * Layer: tests. raftcore/SPEC.md §6.3 and §14. */
 #include "raftcore/rawnode_state.h"
 #include "tests/support/rc_node.h"
 #include "tests/support/suites.h"

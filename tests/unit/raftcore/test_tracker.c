@@ -1,6 +1,6 @@
 /* test_tracker.c - what a leader knows of the others: how far they are, how
  * they voted.
- * Layer: tests. docs/raftcore-spec.md §3.2 to §3.4 and §10. */
+ * Layer: tests. raftcore/SPEC.md §3.2 to §3.4 and §10. */
 #include "raftcore/tracker.h"
 #include "tests/support/rc_helper.h"
 #include "tests/support/suites.h"

@@ -1,5 +1,5 @@
 /* test_transfer.c - a leader hands over.
- * Layer: tests. docs/raftcore-spec.md §5.15; thesis §3.10. */
+ * Layer: tests. raftcore/SPEC.md §5.15; thesis §3.10. */
 #include "tests/support/rc_node.h"
 #include "tests/support/suites.h"
 

@@ -1,5 +1,5 @@
 /* test_unstable.c - the end of a log that is not known to be saved.
- * Layer: tests. docs/raftcore-spec.md §4.3 and §10. */
+ * Layer: tests. raftcore/SPEC.md §4.3 and §10. */
 #include "raftcore/unstable.h"
 #include "tests/support/rc_helper.h"
 #include "tests/support/suites.h"

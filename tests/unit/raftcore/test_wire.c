@@ -1,5 +1,5 @@
 /* test_wire.c - messages, entries, states and changes as bytes.
- * Layer: tests. docs/raftcore-spec.md §1.1, §1.3 and §14.
+ * Layer: tests. raftcore/SPEC.md §1.1, §1.3 and §14.
  * Bytes are written in hexadecimal. */
 #include <stdlib.h>
 #include <string.h>

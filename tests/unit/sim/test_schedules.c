@@ -170,7 +170,7 @@ static const struct program {
     void (*run)(int threads);
     int threads;
     int least[POLICIES]; /* seeds that find it: half of what was measured
-                            (docs/schedules.md) */
+                            (docs/faults.md) */
 } programs[] = {
     {"reorder", reorder, 5, {18, 7, 49, 244}},
     {"reorder", reorder, 20, {0, 0, 0, 76}},

@@ -1,6 +1,6 @@
 /* ownership.h - the rules of a sharded service: who may answer, and how soon.
  * Layer: tester/cluster/harness/clients. Call it on fibers of the tester. Why a
- * right service keeps them: docs/oracles.md, "Shards". */
+ * right service keeps them: tester/cluster/oracle/README.md, "Shards". */
 #ifndef TESTER_CLUSTER_HARNESS_CLIENTS_OWNERSHIP_H
 #define TESTER_CLUSTER_HARNESS_CLIENTS_OWNERSHIP_H
 

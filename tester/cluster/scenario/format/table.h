@@ -65,7 +65,7 @@ enum { COUNT_MAX = 1000000 };
 #define TIME_MAX INT64_C(3000000000000)
 
 /* On a slower network a right Raft may lose its leader, or never agree: see
- * "A stable leader" in docs/oracles.md. */
+ * "A stable leader" in tester/cluster/oracle/README.md. */
 enum { LATENCY_US_MAX = 3000 };
 
 struct key {

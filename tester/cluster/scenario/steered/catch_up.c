@@ -16,7 +16,7 @@
 #include "tester/cluster/scenario/steered/slow.h"
 #include "tester/cluster/scenario/steered/steer.h"
 
-/* The reasons are in docs/oracles.md. */
+/* The reasons are in tester/cluster/oracle/README.md. */
 enum {
     LIMIT_MS = 150000,
     MS_PER_ENTRY = 300,

@@ -1,5 +1,5 @@
 /* laggards.h - demands that followers catch up without any new command.
- * Layer: tester/cluster/scenario/steered. docs/oracles.md, "Followers catch up
+ * Layer: tester/cluster/scenario/steered. tester/cluster/oracle/README.md, "Followers catch up
  * by themselves", has the argument. Call it on a fiber of the tester, in a run
  * with one group.
  *

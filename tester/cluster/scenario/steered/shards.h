@@ -1,5 +1,5 @@
 /* shards.h - plays a scenario that has groups.
- * Layer: tester/cluster/scenario/steered. docs/shards.md. Call it on a fiber of
+ * Layer: tester/cluster/scenario/steered. docs/labs.md. Call it on a fiber of
  * the tester.
  *
  * Clocks run and servers are connected. A call of a clerk that has no answer

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs shards on this machine. What a driver gets and does: docs/sweeps.md.
+# Runs shards on this machine. What a driver gets and does: docs/hunt.md.
 set -u
 timeout=$1 jobs=${2:-$(nproc)}
 trap 'kill -KILL 0' TERM

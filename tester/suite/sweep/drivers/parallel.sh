@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs shards on other machines, by GNU parallel over ssh. They need no shared file
 # system: each gets a copy of program and plug-ins, and prints its results.
-# What a driver gets and does: docs/sweeps.md.
+# What a driver gets and does: docs/hunt.md.
 set -u
 timeout=$1 jobs=${2:-100%}
 # The list may come from a file, as in --hosts "$(cat hosts.txt)".

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs shards as Slurm job arrays. The nodes must see the sweep's folder under the
 # same path. sbatch takes partition and account from SBATCH_PARTITION and so on.
-# What a driver gets and does: docs/sweeps.md.
+# What a driver gets and does: docs/hunt.md.
 set -u
 timeout=$1 jobs=$2
 name=raftlab-$$-$RANDOM

@@ -1,5 +1,5 @@
 /* test_oracle_causes.c - what a server can know when it commits or leads.
- * Layer: tests. The rules: docs/oracles.md. */
+ * Layer: tests. The rules: tester/cluster/oracle/README.md. */
 #include "tests/support/suites.h"
 
 #include <stdio.h>

@@ -38,7 +38,7 @@ static void check(const char *parts, const char *runs, const char *expected)
 
 enum gate_outcome { OPENS, FLAWED, HARMED };
 
-/* The law of docs/scoring.md. Returns the test that blocks, or -1. */
+/* The law of docs/grading.md. Returns the test that blocks, or -1. */
 static int blocking_test(const enum gate_outcome *outcomes, int count)
 {
     int flawed = 0;

@@ -1,6 +1,6 @@
 /* test_precedence.c - a group of failures is represented by the test that
  * "raftlab next" reaches first, or else by its gate.
- * Layer: tests. The rule is that of docs/scoring.md, "The output". */
+ * Layer: tests. The rule is that of docs/grading.md, "The output". */
 #include "tests/support/suites.h"
 
 #include <string.h>

@@ -55,7 +55,8 @@ static void list_lines(const struct selection *selection,
                test->servers, item_of(rubric, test)->points, test->title);
         points += item_of(rubric, test)->points;
     }
-    printf("%zu tests, %g points\n", selection->count, points);
+    printf("%zu test%s, %g point%s\n", selection->count,
+           selection->count == 1 ? "" : "s", points, points == 1 ? "" : "s");
 }
 
 static int cmd_list(const struct options *options)

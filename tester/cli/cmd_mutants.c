@@ -221,17 +221,18 @@ const struct command command_mutants = {
     .usage = "mutants [FILE.c[:FIRST[-LAST]]...] [--course DIR] --lab LAB "
              "[-j N]\n"
              "mutants --patch FILE [--seed N] [--seeds K]",
-    .about = "With a lab, it changes one line of the solution at a time, and "
-             "lists each change that still earns full points "
-             "(docs/own-labs.md). Name files or lines to try only those. The "
-             "exit status is 1 if the lab's harmless.json lacks a survivor or "
-             "has a stale entry.\n\n"
-             "With --patch, it builds a patched solution without its "
-             "assertions, and says at which seed the standard, directed and "
-             "swarm tests first fail (tests/mutants/README.md). The exit status is "
-             "0 if they catch the bug and 1 if it survives.\n\n"
-             "Both forms count the runs of a default grade that a bug fails, "
-             "and call one or two 'by luck'.",
+    .about =
+        "With a lab, it changes one line of the solution at a time, and "
+        "lists each change that still earns full points "
+        "(docs/own-labs.md). Name files or lines to try only those. The "
+        "exit status is 1 if the lab's harmless.json lacks a survivor or "
+        "has a stale entry.\n\n"
+        "With --patch, it builds a patched solution without its "
+        "assertions, and says at which seed the standard, directed and "
+        "swarm tests first fail (tests/mutants/README.md). The exit status is "
+        "0 if they catch the bug and 1 if it survives.\n\n"
+        "Both forms count the runs of a default grade that a bug fails, "
+        "and call one or two 'by luck'.",
     .options = option_rows,
     .defaults = {.seeds = OPTIONS_MANY_SEEDS},
     .run = cmd_mutants,

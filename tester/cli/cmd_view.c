@@ -207,7 +207,8 @@ const struct command command_view = {
     .usage = "view FILE.tape [OPTIONS]",
     .about =
         "Draws the servers, messages and logs of a recorded run as FILE.html, "
-        "a page that works offline (docs/variables.md). The other formats go to "
+        "a page that works offline (docs/variables.md). The other formats go "
+        "to "
         "standard output:\n\n"
         "  json      the verdict, then one line for each event\n"
         "  perfetto  trace events for Perfetto\n"

@@ -140,8 +140,8 @@ const struct option_row lines_option[] =
                       "sources, or with a build by 'flags --lines'"));
 
 const struct option_row spare_option[] = OPT_LIST(
-    OPT_TEXT("--spare", "RUBRIC", spare,
-             "if this rubric (a .json file, or the name of a lab) gives a test "
+    OPT_TEXT("--spare", "FILE|LAB", spare,
+             "if this rubric, or that of this lab, gives a test "
              "only one or two seeds, give it proportionally fewer here, and "
              "none with --race"));
 

@@ -28,8 +28,8 @@ void background_start(struct cluster *c, struct background *call);
 bool background_repeat(struct cluster *c, struct background *call);
 
 /* Nothing hinders the call any more: it must return within 60 s, which allows
- * for elections (tester/cluster/oracle/README.md, "How long a test waits"). A call that was not
- * started counts as finished. */
+ * for elections (tester/cluster/oracle/README.md, "How long a test waits"). A
+ * call that was not started counts as finished. */
 #define finish(c, call) background_finish(HERE(c), (call))
 void background_finish(struct cluster *c, struct background *call);
 

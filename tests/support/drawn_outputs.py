@@ -71,8 +71,8 @@ UNNAMED = [
 # Any other option whose value is a file counts as an output, and needs a row above.
 READ = {"--impl", "--lines-impl", "--race-impl", "--course", "--rubric", "--rubrics", "--branch",
         "--extensions", "--corrections", "--seal", "--other", "--again", "--class", "--gradebook", "--batch",
-        "--base", "--known", "--patch", "--submitted"}
-NO_FILES = re.compile(r"[NKS]|A,B,\.\.\.|DEADLINE|FORMAT|HEX|HOW|KINDS|LAB|LIST|MIB|NAMES?|ORDER|POLICY|STEPS|TIME|TOPICS|VALUE"
+        "--base", "--known", "--patch", "--submitted", "--spare"}
+NO_FILES = re.compile(r"[NKS]|A,B,\.\.\.|DEADLINE|FORMAT|HEX|HOW|KINDS|LAB|LIST|MIB|NAMES?|ORDER|POLICY|STEPS|TEXT|TIME|TOPICS|VALUE"
                       r"|WHICH|ZONE|.*@WHEN")
 # The stages on grading and the stage cluster test these folders.
 OTHER_FOLDERS = {("grade", "-o"), ("batch", "-o"), ("cluster", "--dir")}

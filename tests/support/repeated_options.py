@@ -11,7 +11,7 @@ import subprocess
 import sys
 
 # Any other value counts as a file, so a new kind of value cannot escape the check.
-NO_FILES = {"N", "K", "S", "A,B,...", "DEADLINE", "FORMAT", "HEX", "HOW", "KINDS", "LAB", "LIST", "MIB", "NAME",
+NO_FILES = {"N", "K", "S", "TEXT", "A,B,...", "DEADLINE", "FORMAT", "HEX", "HOW", "KINDS", "LAB", "LIST", "MIB", "NAME",
             "NAMES", "ORDER", "POLICY", "STEPS", "TIME", "TOPICS", "VALUE", "WHICH", "ZONE",
             "LINKS@WHEN", "RATE@WHEN", "TIME@WHEN", "TIMES@WHEN", "WHAT@WHEN", "WHO:TIME@WHEN", "WHO@WHEN"}
 # The stages deadlines, decisions and hunt check that both files take effect.

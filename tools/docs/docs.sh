@@ -51,6 +51,7 @@ fi
 # Leave out what does not make a block stale.
 mask() {
     sed -E -e 's/^((pass|fail|not|crash|exit|timeout|deadlock|livelock) .* [0-9.]+ s) +[0-9.]+ s /\1 - s /' \
+        -e 's/^([a-z ]+ Test.* [0-9.]+s) +[0-9.]+s/\1 -s/' \
         -e 's/, [0-9.]+ s(; report in|$)/, - s\1/'
 }
 

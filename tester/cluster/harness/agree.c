@@ -11,7 +11,8 @@
 #include "tester/cluster/harness/servers.h"
 #include "tester/cluster/oracle/oracle.h"
 
-/* The reasons are in tester/cluster/oracle/README.md, "How long a test waits". */
+/* The reasons are in tester/cluster/oracle/README.md, "How long a test waits".
+ */
 static const sim_ns agree_limit = 60 * SIM_SECOND; /* in all */
 static const sim_ns agree_window = 2 * SIM_SECOND; /* for one submission */
 static const sim_ns agree_poll = 20 * SIM_MS;

@@ -1,6 +1,6 @@
 /* durable.h - what was applied stays saved on a majority of the servers.
- * Layer: tester/cluster/harness. tester/cluster/oracle/README.md, "What the disks hold", has
- * the argument.
+ * Layer: tester/cluster/harness. tester/cluster/oracle/README.md, "What the
+ * disks hold", has the argument.
  *
  * Without this rule a lost entry shows only if the wrong servers then elect a
  * leader. It reads all that is saved, so only tests with short logs ask for it.

@@ -1,6 +1,7 @@
 /* silences.h - watches the two silences that R5 forbids, throughout a run.
- * Layer: tester/cluster/harness. tester/cluster/oracle/README.md, "Silences", has the argument.
- * Call it on fibers of the tester, in a simulated run of one group.
+ * Layer: tester/cluster/harness. tester/cluster/oracle/README.md, "Silences",
+ * has the argument. Call it on fibers of the tester, in a simulated run of one
+ * group.
  *
  * It only listens, so a run is the same with and without it. A breach does not
  * end the run at once, because it would hide a later breach of safety. */

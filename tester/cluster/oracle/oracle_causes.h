@@ -5,7 +5,8 @@
  * senders of the messages that it got knew when they sent them. A Raft may
  * commit a command only when it knows that a majority has saved it, and lead
  * only when it knows that a majority has saved its vote. So the oracle follows
- * who can know of which save. tester/cluster/oracle/README.md has the arguments.
+ * who can know of which save. tester/cluster/oracle/README.md has the
+ * arguments.
  *
  * The rules are silent without oracle_follow_causes(). */
 #ifndef TESTER_CLUSTER_ORACLE_ORACLE_CAUSES_H

@@ -1,6 +1,6 @@
 /* oracle_members.h - whose majority counts while the members change.
- * Layer: tester/cluster/oracle. The argument: tester/cluster/oracle/README.md, "When the
- * members change".
+ * Layer: tester/cluster/oracle. The argument: tester/cluster/oracle/README.md,
+ * "When the members change".
  *
  * A change is a command whose value names the new members. So the oracle reads
  * the configurations off what is submitted and applied, and trusts no report.
@@ -63,8 +63,8 @@ bool oracle_is_quorum(const struct oracle *oracle, unsigned servers,
 bool oracle_members_may_change(const struct oracle *oracle);
 
 /* Must these servers make progress by themselves, in every correct Raft? term:
- * the highest that any of them is in. The argument: tester/cluster/oracle/README.md, "A bare
- * quorum catches up". */
+ * the highest that any of them is in. The argument:
+ * tester/cluster/oracle/README.md, "A bare quorum catches up". */
 bool oracle_suffices(const struct oracle *oracle, unsigned servers,
                      uint64_t term);
 

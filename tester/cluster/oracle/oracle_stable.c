@@ -1,5 +1,6 @@
 /* oracle_stable.c - a leader that is heard stays.
- * Layer: tester/cluster/oracle. The argument: tester/cluster/oracle/README.md. */
+ * Layer: tester/cluster/oracle. The argument: tester/cluster/oracle/README.md.
+ */
 #include <inttypes.h>
 #include <stdio.h>
 

@@ -1,5 +1,6 @@
 /* page.h - runs as one HTML page, which needs no other file and no network.
- * Layer: tester/debug/view; includes tester/cluster/tape. See docs/variables.md.
+ * Layer: tester/debug/view; includes tester/cluster/tape. See
+ * docs/variables.md.
  *
  *     struct page page = {.whole = {.tape = tape}};
  *     page_write(&page, file);

@@ -1,7 +1,7 @@
 /* catch_up.h - demands progress of a bare quorum, while other faults stay.
- * Layer: tester/cluster/scenario/steered. tester/cluster/oracle/README.md, "A bare quorum
- * catches up", has the argument. Call it on a fiber of the tester, after
- * play_begin(). */
+ * Layer: tester/cluster/scenario/steered. tester/cluster/oracle/README.md, "A
+ * bare quorum catches up", has the argument. Call it on a fiber of the tester,
+ * after play_begin(). */
 #ifndef TESTER_CLUSTER_SCENARIO_STEERED_CATCH_UP_H
 #define TESTER_CLUSTER_SCENARIO_STEERED_CATCH_UP_H
 

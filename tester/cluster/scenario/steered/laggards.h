@@ -1,7 +1,7 @@
 /* laggards.h - demands that followers catch up without any new command.
- * Layer: tester/cluster/scenario/steered. tester/cluster/oracle/README.md, "Followers catch up
- * by themselves", has the argument. Call it on a fiber of the tester, in a run
- * with one group.
+ * Layer: tester/cluster/scenario/steered. tester/cluster/oracle/README.md,
+ * "Followers catch up by themselves", has the argument. Call it on a fiber of
+ * the tester, in a run with one group.
  *
  * A new command can repair a follower that is stuck, for example by causing a
  * newer snapshot. So a run must look at the followers before it submits one. */

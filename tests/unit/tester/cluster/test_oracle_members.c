@@ -1,5 +1,6 @@
 /* test_oracle_members.c - whose majority counts while the members change.
- * Layer: tests. The argument: tester/cluster/oracle/README.md, "When the members change". */
+ * Layer: tests. The argument: tester/cluster/oracle/README.md, "When the
+ * members change". */
 #include "tester/cluster/oracle/oracle.h"
 #include "tests/support/suites.h"
 

@@ -213,11 +213,12 @@ static size_t vary_later(const struct terms *terms, struct behaviour *tests,
 {
     size_t varied = 0, number = 0;
     json_t *file = grade(terms, NULL);
+    size_t first = member_is(member_at(file, "tests", 0), "name", "Summary");
     for (size_t i = 0; i < terms->rubric.count; i++) {
         if (terms->rubric.items[i].kind != ITEM_TEST) {
             continue;
         }
-        if (visibility_of(member_at(file, "tests", i)) > now) {
+        if (visibility_of(member_at(file, "tests", first + i)) > now) {
             tests[number] = draw_behaviour();
             varied++;
         }
@@ -275,10 +276,10 @@ static const struct {
     const char *name, *parts, *file, *script, *top;
 } examples[] = {
     {"the summary comes with the last test", "'A': ['$a', " LATER("$b") "}]",
-     "'output': '', 'score': 2, 'tests': [" NOW ", " THEN ", {'name': "
-     "'Summary', 'visibility': 'after_published', 'score': null, 'status': "
-     "null, 'output': 'some tests were not applicable, so 1 of 1 points count "
-     "as 2 of 2\\n'}]",
+     "'output': '', 'score': 2, 'tests': [{'name': 'Summary', 'visibility': "
+     "'after_published', 'score': null, 'status': null, 'output': 'some tests "
+     "were not applicable, so 1 of 1 points count as 2 of 2\\n'}, " NOW
+     ", " THEN "]",
      .script = "'$b': 'nnnn'"},
     {"without later tests it is at the top", "'A': ['$a', '$b']",
      "'output': 'some tests were not applicable, so 1 of 1 points count as 2 "
@@ -287,30 +288,30 @@ static const struct {
     {"a test waits for what it needs, and so does the next",
      "'A': ['$a', " LATER("$b") "}], 'B': [{'test': '$c', 'needs': 'A'}],"
                                 "'C': [{'test': '$d', 'needs': 'B'}]",
-     .file = "'tests': [" NOW ", " THEN ", " THEN ", " THEN ", " THEN "]"},
+     .file = "'tests': [" THEN ", " NOW ", " THEN ", " THEN ", " THEN "]"},
     {"of a part with a gate, it needs only the gate",
      "'A': [{'test': '$a', 'gate': '*'}, " LATER(
          "$b") "}], 'B': [{'test': '$c', 'needs': 'A'}]",
-     .file = "'tests': [" NOW ", " THEN ", " NOW ", " THEN "]"},
+     .file = "'tests': [" THEN ", " NOW ", " THEN ", " NOW "]"},
     {"a check for races waits for its tests",
      "'A': [{'races': '$b'}, {'races': '$a', 'name': 'r'}, '$a', " LATER(
          "$b") "}]",
-     .file = "'tests': [" THEN ", " NOW ", " NOW ", " THEN ", " THEN "]"},
+     .file = "'tests': [" THEN ", " THEN ", " NOW ", " NOW ", " THEN "]"},
     {"and for the gate that decides whether it runs them",
      "'A': [{'test': '$a', 'visibility': 'after_published', 'gate': '*'}, "
      "'$b'], 'B': [{'races': '$b', 'only_races': true}]",
-     .file = "'tests': [" THEN ", " NOW ", " THEN ", " THEN "]"},
+     .file = "'tests': [" THEN ", " THEN ", " NOW ", " THEN "]"},
     {"an excuse that a cheaper test may take is left open",
      "'A': [{'test': '$a', 'points': 2}, " LATER("$b") "}]",
-     "'score': 3, 'tests': [{'visibility': 'visible', 'max_score': null, "
-     "'status': null}, {}, {}]",
+     "'score': 3, 'tests': [{}, {'visibility': 'visible', 'max_score': null, "
+     "'status': null}, {}]",
      "'$a': 'nnnn'", "'excused_tests': 1"},
     {"no other excuse is", "'A': ['$a', " LATER("$b") ", 'points': 2}]",
-     "'tests': [{'max_score': 0}, {}, {}]", "'$a': 'nnnn'",
+     "'tests': [{}, {'max_score': 0}, {}]", "'$a': 'nnnn'",
      "'excused_tests': 1"},
     {"an endless test takes no time from a later one",
      "'A': ['$a', '$b', " LATER("$c") "}, " LATER("$d") "}]",
-     "'tests': [{'score': 0}, {'score': 0}, {'score': 1}, {'score': 1}, {}]",
+     "'tests': [{}, {'score': 0}, {'score': 0}, {'score': 1}, {'score': 1}]",
      "'seconds': {'$a': 1000, '$b': 1000, '$c': 90}", "'budget_s': 100"},
 };
 

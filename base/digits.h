@@ -1,5 +1,5 @@
 /* digits.h - decimal numbers for loops in which snprintf() costs too much.
- * Layer: base, internal. No state; async-signal-safe. */
+ * Layer: base. No state; async-signal-safe. */
 #ifndef BASE_DIGITS_H
 #define BASE_DIGITS_H
 

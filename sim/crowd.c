@@ -147,7 +147,7 @@ static bool may_be_due_to_crowd(const struct sim_result *result,
                                 enum sim_end end)
 {
     if (end == SIM_LIVELOCK) {
-        return strcmp(result->rule, "endless loop") != 0 &&
+        return strcmp(result->rule, SIM_LOOP_RULE) != 0 &&
                threads_busiest()->steps < sched.steps / CROWD_LEAST;
     }
     return end == SIM_CPU_LIMIT ||

@@ -17,7 +17,7 @@ cd "$scratch" || exit 2
 holds 'a course is made' "$lab" new --course fresh
 shows 0 'now one of the labs' new --lab sample fresh
 shows 0 '^1 passed, 0 failed' test sample --course fresh
-shows 1 '^  sample tickets rise: ' test sample --course fresh --impl fresh/labs/sample/sample.c
+shows 1 '^  breaks "sample tickets rise": ' test sample --course fresh --impl fresh/labs/sample/sample.c
 
 thorough || facts_exit
 

@@ -56,7 +56,7 @@ total=$(for impl in "$right" "$wrong"; do
 done | awk '{ p += $1; f += $3 } END { print "^" p " passed, " f " failed$" }')
 shows 1 "$total" sweep "${what[@]}" -o "$calm" -j 2
 has '^sweep [0-9a-f]{8}: 24 runs in 8 shards$'
-has '^  TestBasicAgree2B, 3 of 3 seeds: no commit without a majority'
+has '^  TestBasicAgree2B, 3 of 3 seeds: breaks "no commit without a majority"'
 has 'replay TestBasicAgree2B --seed 5 .* --policy pct$'
 read -r -a replay < <(sed -n 's/^ *replay: //p' "$out")
 shows 2 . replay # the sweep has left no "last failure"

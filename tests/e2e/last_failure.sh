@@ -48,4 +48,10 @@ rejects 'no failure is remembered' shrink -o "$scratch/s.json"
 shows 1 '^total' grade TestFigure8Unreliable2C --impl "$scratch/other.so" --seeds 1 --no-judge \
     --report "$scratch/report.json"
 shows 1 "^fail .* $(jq -r '.tests[0].failure.hash' "$scratch/report.json")$" replay
+
+# Commands name the solution from the working directory, where that is shorter.
+cd "$scratch" || exit 2
+shows 1 ' --impl other.so ' replay
+cd m || exit 2
+shows 1 " --impl $scratch/other.so " replay
 facts_end

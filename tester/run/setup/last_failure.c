@@ -102,18 +102,26 @@ static void write_for_test(const struct lab_test *test, const json_t *content)
     }
 }
 
+/* What follows the working directory in a real path: "" or "/...". NULL if the
+ * path lies elsewhere. */
+static const char *below_here(const char *real)
+{
+    char folder[PATH_MAX];
+    size_t length = getcwd(folder, sizeof(folder)) ? strlen(folder) : 0;
+    bool is_below = length > 0 && strncmp(real, folder, length) == 0 &&
+                    (real[length] == '/' || real[length] == '\0');
+    return is_below ? real + length : NULL;
+}
+
 /* The path to remember, for the caller to free; NULL if there is no such file.
  * Inside a lab's folder it is relative, so that the folder can be moved. */
 static char *lasting_path(const char *path)
 {
-    char folder[PATH_MAX];
     char *real = realpath(path, NULL);
-    size_t length =
-        in_make_folder() && getcwd(folder, sizeof(folder)) ? strlen(folder) : 0;
-    if (real && length > 0 && strncmp(real, folder, length) == 0 &&
-        (real[length] == '/' || real[length] == '\0')) {
+    const char *rest = real && in_make_folder() ? below_here(real) : NULL;
+    if (rest) {
         real[0] = '.';
-        memmove(real + 1, real + length, strlen(real + length) + 1);
+        memmove(real + 1, rest, strlen(rest) + 1);
     }
     return real;
 }
@@ -183,6 +191,17 @@ static bool read_policy(const json_t *content, int number,
             policy_named(numbered[number], policy));
 }
 
+/* A remembered path as the user would type it here, since printed commands
+ * repeat it. One that would begin like an option stays as it is. */
+static const char *as_typed(const char *path)
+{
+    const char *rest = below_here(path);
+    if (!rest) {
+        return path;
+    }
+    return rest[0] == '\0' ? "." : rest[1] == '-' ? path : rest + 1;
+}
+
 static bool take(struct options *options, json_t *content)
 {
     static const char *name;
@@ -198,10 +217,11 @@ static bool take(struct options *options, json_t *content)
         return false;
     }
 
+    name = as_typed(name);
     options->names = &name;
     options->name_count = 1;
     options->seed_given = true;
-    options->impl = options->impl || !impl[0] ? options->impl : impl;
+    options->impl = options->impl || !impl[0] ? options->impl : as_typed(impl);
     options->judge |= member_flag(content, "judge");
     options->verify |= member_flag(content, "verify");
     options_recall(options, settings);
@@ -234,7 +254,7 @@ bool last_failure_load(struct options *options)
         return false;
     }
     if (!options->grade.course && member_text(content, "course")[0] != '\0') {
-        options->grade.course = member_text(content, "course");
+        options->grade.course = as_typed(member_text(content, "course"));
     }
     if (!enter_program(content, options->grade.course)) {
         return false;

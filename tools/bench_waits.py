@@ -108,7 +108,8 @@ def main() -> None:
         print(f"{__doc__}The rows: {' '.join(rows)}", file=sys.stderr)
         sys.exit(2)
 
-    path, figures = Path(sys.argv[1]).resolve(), {}
+    path = Path(sys.argv[1]).resolve()
+    figures: dict[str, object] = {}
     for variable in ("MAKEFLAGS", "MAKELEVEL", "SEEDS"):
         os.environ.pop(variable, None)
 

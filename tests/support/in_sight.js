@@ -1,4 +1,4 @@
-// in_sight.js - the body of a function that lists what is wrong with the layout of the page as it stands: text that
+// in_sight.js - collects in `problems` what is wrong with the layout of the page as it stands: text that
 // overlaps other text, lies under a message or a clerk, is struck through, is too small, or cannot be scrolled into view.
 
 const SLACK_PX = 1.5, TYPE_LEAST_PX = 9;
@@ -81,4 +81,3 @@ for (const piece of pieces.filter(({element}) => element.closest('#ring'))) {
     const hasGround = element.closest('.server') || element.parentNode.querySelector('rect');
     if (divide && !hasGround && crosses(divide, box)) problems.add(`the partition's line strikes through ${nameOf(piece)}`);
 }
-return [...problems];

@@ -20,7 +20,7 @@ from stories import LECTURES, read_story
 
 LAB, SEED, COUNT, *PARTS = sys.argv[1:]
 COMPACT = ROOT / "tests/plugins/compact/raft.c"
-PROBLEMS = (ROOT / "tests/support/in_sight.js").read_text()
+PROBLEMS = (ROOT / "tests/support/in_sight.js").read_text() + "return [...problems];"
 SIZES = [(1280, 720), (1920, 1080)]
 results = []
 

@@ -1,5 +1,6 @@
 // search.js - searches the sections that build.py lists, with lunr. Material's own search needs a
 // server from version 9 on, and cannot rank pages before version 8.3.
+/* global lunr, SECTIONS */
 {
     const HITS = 8, box = document.getElementById('search'), [input, list] = box.children;
     let index;

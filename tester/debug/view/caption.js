@@ -18,7 +18,7 @@ const sayEvent = event => asSentence(event.kind === 'op'
     ? `clerk ${event.lane - session.film.run.servers} has its answer for the key ${event.key}: ${event.words}`
     : sentence({...session.film.run, brief: true}, event));
 
-/* global playback, knownLog, isSameEntry, stateAt, hostName, commandName, legsSentIn */
+/* global playback, knownLog, isSameEntry, stateAt, hostName, legsSentIn */
 
 // Says that an entry has replaced another between two events, if possible on the preferred server; undefined: none has.
 function replacementText(from, to, preferred) {

@@ -50,4 +50,10 @@ printf '%s\n' '  - :name: Di Dogwood' >>export/submission_metadata.yml
 printf '%s\n' name,Room,Lab 'Cy Cedar,70001,' 'Bo Birch,12,' >rooms.csv
 shows 0 "fits the member 'Di Dogwood'" batch export --rubric rubric.json --gradebook rooms.csv --column Lab --out rooms
 holds 'only Bo gets a score' diff <(tr -d '\r' <rooms/gradebook.csv) <(printf '%s\n' name,Lab 'Bo Birch,0')
+
+# ---- A member of a team whom the grade book lacks ----
+
+printf '%s\n' name,team ada,ada bo,bo flo,bo >teams.csv
+shows 0 "the grade book has no row for 'flo'" "${batch[@]}" --gradebook book.csv --class teams.csv --out teams
+has_no "no row for '(ada|bo)'"
 facts_end

@@ -300,6 +300,8 @@ int appeal_repeat_tests(struct appeal *appeal)
     if (json_array_size(accepted) == 0) {
         json_object_clear(standing);
     }
+    /* Only the tests are repeated; the kept report has the lateness. */
+    standing_set(standing, "submitted", "", STANDING_ON_TIME);
 
     putchar('\n');
     json_t *report = grading_run(&appeal->terms, standing, NULL);

@@ -169,6 +169,7 @@ unset CC
 "$course" show staff/grades/2B/feedback.zip 'Otto Oak_*/report.json' >otto.json
 shows 0 '^confirmed' appeal otto.json --course staff
 has '^score: 37 there, 37 here'
+has_no 'deadlines were not applied'
 shows 0 '^confirmed' appeal 'staff/grades/2B/reports/Ada Ash_130/student/report.json' --course staff
 shows 0 '^confirmed' appeal 'staff/record/2B/earlier/Bo Birch_129/1/student/report.json' --course staff
 has '^score: 30 there, 30 here'

@@ -14,6 +14,7 @@
 #include "tester/run/report/print_failure.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/report/rules.h"
+#include "tester/run/setup/last_failure.h"
 #include "tester/suite/closing.h"
 #include "tester/suite/second_runs.h"
 #include "tester/suite/step_list.h"
@@ -124,7 +125,11 @@ static void print_replay_of(struct options options, const struct lab_test *test,
                             const struct outcome *outcome)
 {
     options = options_to_repeat(&options, outcome);
-    print_command(&options, "replay", test->name, &outcome->seed, stdout);
+    if (in_lab_folder() && !options.settings.race) {
+        print_make(&options, "replay", test->name, stdout);
+    } else {
+        print_command(&options, "replay", test->name, &outcome->seed, stdout);
+    }
     putchar('\n');
 }
 

@@ -134,9 +134,26 @@ an_edit_compiles_what_it_touches_and_leaves_nothing_stale() {
     compiles 'pick.c raft.c' CFLAGS='-DEXTRA=\"s\"'
     holds 'so does a flag' grep -q 'second marks' raft.so
 
+    compiles 'pick.c raft.c'
+    echo 'CFLAGS += -DUNUSED' >>Makefile
+    compiles 'pick.c raft.c'
+    compiles ''
+
     rm pick.c mark.h && cp "$compact" .
     compiles raft.c
     expect 1 '^0$' grep -c 'second mark' raft.so
+}
+
+the_next_steps_stay_with_the_raft_that_has_failed() {
+    new_folder
+    sed '/^struct raft_state raft_get_state/,/^}/{/unlock/d}' election.c >buggy.c
+    expect 2 '^Next: make why$' make 2A RAFT=buggy
+    expect 0 '^Next, after a fix: make test TEST=[A-Za-z0-9]+ RAFT=buggy$' make why
+
+    cp election.c buggy.c
+    expect 0 ' -c buggy.c$' make replay
+    expect 0 '^These were the basic tests. Next: make grade PART=2A RAFT=buggy$' make 2A RAFT=buggy SEEDS=1
+    expect 2 '^Next: make next RAFT=buggy$' make next LIST=1 RAFT=buggy SEEDS=1
 }
 
 # ---- Endless loops ----
@@ -149,6 +166,10 @@ the_first_endless_loop_ends_the_tests() {
 
     thorough || return
     shows 1 '^62 passed, 1 failed, 137 not run$' test 2B --brief --seeds 20 --policy mixed --impl loop.so -j 1
+
+    # This gdb ends at once.
+    mkdir bin && ln -s "$(type -P true)" bin/gdb
+    PATH=$PWD/bin:$PATH shows 0 'press Ctrl-C' debug
 }
 
 run_cases "$@"

@@ -2,6 +2,7 @@
  * Layer: tester/run/report. See print_replay.h. */
 #include "tester/run/report/print_replay.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -140,6 +141,24 @@ char *command_text(const struct options *options, const char *command,
     return text;
 }
 
+void print_other_raft(const struct options *options, FILE *to)
+{
+    const char *impl = options->impl;
+    if (!impl || !in_lab_folder() ||
+        fnmatch("./*.so", impl, FNM_PATHNAME) != 0) {
+        return;
+    }
+
+    const char *ending = text_ends_with(impl, "-race.so") ? "-race.so" : ".so";
+    const char *start = text_base_name(impl);
+    char *name = text_of("%.*s", (int)(strlen(start) - strlen(ending)), start);
+    if (strcmp(name, "raft") != 0) {
+        fputs(" RAFT=", to);
+        print_word(name, to);
+    }
+    free(name);
+}
+
 /* Print what differs from the settings that course/handout/lab.mk passes. */
 static void print_make_args(const struct options *options, const char *command,
                             FILE *to)
@@ -151,6 +170,7 @@ static void print_make_args(const struct options *options, const char *command,
     };
     char *text = options_text(options, command, usual, '=');
 
+    print_other_raft(options, to);
     if (text[0] != '\0') {
         const char *quote = strchr(text + 1, ' ') ? "'" : "";
         fprintf(to, " ARGS=%s%s%s", quote, text + 1, quote);
@@ -195,9 +215,7 @@ void print_after_fix(const struct options *options, const char *name, FILE *to)
     } else {
         print_subject(options, "test", name, seed != 1 ? &seed : NULL, to);
         print_settings(options, "test", to);
-        if (seed != 1) {
-            fprintf(to, " --seeds %" PRIu64, seeds_after_fix(seed));
-        }
+        fprintf(to, " --seeds %" PRIu64, seeds_after_fix(seed));
     }
 }
 

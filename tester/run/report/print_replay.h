@@ -29,6 +29,10 @@ void print_command(const struct options *options, const char *command,
 char *command_text(const struct options *options, const char *command,
                    const char *name, const uint64_t *seed);
 
+/* In a lab's folder, print " RAFT=NAME" if the code under test is not the Raft
+ * that make builds by default. */
+void print_other_raft(const struct options *options, FILE *to);
+
 /* Print "make TARGET TEST=NAME SEED=N ...", which repeats the run of
  * options->seed in a lab's folder. The target becomes "race" if the run needs
  * that build, and "replay" if it needs a check that the target lacks. */

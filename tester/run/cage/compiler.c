@@ -165,8 +165,27 @@ char *compiler_next_word(char **line)
 
 struct identity {
     struct compiler_version version;
-    char *driver; /* a path on the heap; NULL: it names none */
+    char *driver;  /* a path on the heap; NULL: it names none */
+    char *sysroot; /* likewise */
 };
+
+static void identity_free(struct identity *identity)
+{
+    free(identity->driver);
+    free(identity->sysroot);
+}
+
+/* Both drivers pass --sysroot on to the compiler proper as -isysroot. */
+static char *read_sysroot(char *step)
+{
+    for (const char *word; (word = compiler_next_word(&step));) {
+        if (strcmp(word, "-isysroot") == 0) {
+            word = compiler_next_word(&step);
+            return word ? lab_xstrdup(word) : nullptr;
+        }
+    }
+    return nullptr;
+}
 
 /* A vendor may put its name first, as in "Debian clang version 14.0.6". */
 static void read_version(const char *line, const char *family,
@@ -201,6 +220,9 @@ static struct identity identify(const char *program)
         } else if (strstr(line, " \"-cc1\" ")) {
             driver = compiler_next_word(&line);
         }
+        if (line[0] == ' ' && !identity.sysroot) {
+            identity.sysroot = read_sysroot(line);
+        }
     }
 
     identity.driver = driver ? compiler_find_program(driver, true) : NULL;
@@ -211,7 +233,7 @@ static struct identity identify(const char *program)
 struct compiler_version compiler_version_of(const char *compiler)
 {
     struct identity identity = identify(compiler);
-    free(identity.driver);
+    identity_free(&identity);
     return identity.version;
 }
 
@@ -248,13 +270,14 @@ static char *driver_behind(const char *program)
 {
     struct identity identity = identify(program);
     if (!identity.driver) {
+        identity_free(&identity);
         return is_binary(program) ? realpath(program, NULL) : NULL;
     }
 
     bool is_same = strcmp(compiler_version_of(identity.driver).name,
                           identity.version.name) == 0;
     char *driver = is_same ? realpath(identity.driver, NULL) : NULL;
-    free(identity.driver);
+    identity_free(&identity);
     return driver;
 }
 
@@ -269,6 +292,21 @@ char *compiler_find(bool cxx)
 
     free(program);
     return driver;
+}
+
+char *compiler_sysroot(bool cxx)
+{
+    char *program = find_named(compiler_named(cxx));
+    char *real = program ? realpath(program, nullptr) : nullptr;
+    struct identity identity = {};
+    if (real && !is_plainly_a_driver(real)) {
+        identity = identify(program);
+    }
+
+    free(identity.driver);
+    free(real);
+    free(program);
+    return identity.sysroot;
 }
 
 struct compiler_version compiler_version(bool cxx)

@@ -15,6 +15,10 @@ const char *compiler_named(bool cxx);
  * no such program, or it does not tell which driver it starts. */
 char *compiler_find(bool cxx);
 
+/* Where a wrapper tells that driver to find the C library, for the caller to
+ * free. NULL: there is no wrapper, or it names no such folder. */
+char *compiler_sysroot(bool cxx);
+
 bool compiler_is_clang(const char *compiler);
 
 struct compiler_version {

@@ -1,4 +1,4 @@
-# The checks, on a bare Debian 12: .ci/run installs what is missing.
+# The checks, on a bare Debian 12 with the tools of tools/toolchain.sh: .ci/run installs what is missing.
 name: ci
 on:
   push:
@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make lint-new compares with an earlier commit
-      # gcc 12's thread sanitizer knows no more bits of address randomization;
+      # Older sanitizers know no more bits of address randomization;
       # a container has this setting of its host.
       - run: sudo sysctl vm.mmap_rnd_bits=28
       # Cages are tested, too (docs/judge.md).
@@ -33,6 +33,7 @@ jobs:
       # made of namespaces.
       - run: >
           docker run --rm --privileged --volume "$PWD:/raftlab"
-          --env DEV=1 --env CI=true --workdir /raftlab debian:12
-          sh -c 'printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run ${{ matrix.group }}
+          --env DEV=1 --env CI=true --workdir /raftlab --user root mambaorg/micromamba:debian12-slim
+          sh -c 'apt-get update && apt-get install -y libc6-dev binutils && tools/toolchain.sh /usr/local
+          && printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run ${{ matrix.group }}
           ${{ github.event.schedule && format('&& make -k {0}', matrix.weekly) || '' }}'

@@ -2,7 +2,7 @@
 # libarchive-tools brings the library that "make handin" needs, whatever its package is named.
 # "docker run --user" may name any uid, which then needs a home too.
 # Ubuntu's images have a user who would take the first uid from "student".
-FROM debian:13-slim AS labs
+FROM debian:forky-slim AS labs
 RUN apt-get update && \
     apt-get install -y --no-install-recommends gcc g++ libc6-dev make gdb git \
         ca-certificates clangd redis-tools libarchive-tools && \

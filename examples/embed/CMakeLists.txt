@@ -4,7 +4,7 @@
 #     ctest --test-dir build --output-on-failure
 #
 # RAFT is a list of files, all in C or all in C++. Without it, the reference runs.
-cmake_minimum_required(VERSION 3.20)
+cmake_minimum_required(VERSION 4.4)
 project(raft_suite C)
 enable_testing()
 
@@ -13,6 +13,7 @@ pkg_check_modules(RAFTLAB REQUIRED IMPORTED_TARGET raftlab-raft)
 pkg_check_modules(CHECK REQUIRED IMPORTED_TARGET check)
 
 add_executable(raft_suite raft_suite.c)
+target_compile_features(raft_suite PRIVATE c_std_23)
 target_link_libraries(raft_suite PkgConfig::CHECK)
 
 if(NOT RAFT)

@@ -53,9 +53,9 @@ faults() {
     ' "$scratch/ci" "$scratch/known" "$1" 2>&1 | sort | grep .
 }
 holds 'each target runs in CI or before a release; see tests/targets.txt' faults tests/targets.txt
-sed 's/ fast / /; s/^site-all/debian13/; s/ check-ci$/& fuzz gone/' tests/targets.txt >"$scratch/table"
+sed 's/ fast / /; s/^site-all/forky/; s/ check-ci$/& fuzz gone/' tests/targets.txt >"$scratch/table"
 expect 1 '^nothing runs make fast$' faults "$scratch/table"
-has '^CI has no stage debian13$'
+has '^CI has no stage forky$'
 has '^.ci/run does not make fuzz$'
 has '^make help-all has no target gone$'
 facts_end

@@ -40,7 +40,7 @@ deps 1 '.*sudo pacman -S --needed jansson'
 stand_in apt-get "echo \"\$*\" >>$scratch/apt; echo Packages"
 stand_in apt-cache '' # knows no optional package, like Ubuntu 22.04
 deps 1 '.*sudo apt-get install libjansson-dev'
-deps 1 '.*sudo apt-get install clang libjansson-dev' clang
+deps 1 '.*sudo apt-get install clang clang-22 libclang-rt-22-dev libjansson-dev' clang
 deps 2 ".*no group 'chek'" chek
 stand_in id 'echo 0'
 deps 1 'installing: libjansson-dev.Not found: jansson.*'
@@ -62,6 +62,13 @@ has '-isystem /prefix/include'
 has '-L/prefix/lib -ljansson'
 ! grep -qi zydis "$out"
 fact "Zydis is optional" $?
+
+# ---- The compiler's version ----
+
+for macros in '2 -D__GNUC__=15' '0 -D__GNUC__=16' '2 -D__clang_major__=21' '0 -D__clang_major__=22'; do
+    CC="cc -U__GNUC__ -U__clang_major__ ${macros#* }" tools/libraries.sh "$scratch/version" >"$out" 2>&1
+    fact "the build's status with ${macros#* } is ${macros% *}" $(($? != ${macros% *}))
+done
 
 thorough || facts_exit
 

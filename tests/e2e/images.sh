@@ -21,12 +21,11 @@ isolated=(--isolation chroot --ulimit "nofile=$(ulimit -Hn)" --ulimit nproc=1638
 
 # make_base: as bare as Debian's slim image, and under its name.
 make_base() {
-    local name version base=$scratch/base
+    local name suite base=$scratch/base
     name=$(sed -n 's/^FROM \(debian:[^ ]*\).*/\1/p' course/handout/Dockerfile)
     ! "${buildah[@]}" inspect --type image "$name" >/dev/null 2>&1 || return 0
-    tools/platforms/debian_root.sh new "$base" trixie || return
-    version=$(cut -d. -f1 "$base/etc/debian_version")
-    [ "$name" = "debian:$version-slim" ] || { echo "trixie is not $name" && return 1; }
+    suite=${name#debian:}
+    tools/platforms/debian_root.sh new "$base" "${suite%-slim}" || return
     sed -i '/^student:/d' "$base"/etc/{passwd,group} && rm -rf "$base"/{student,var/lib/apt/lists/*}
     printf '%s\n' force-unsafe-io path-exclude=/usr/share/{doc,info,locale,man}/\* \
         'path-include=/usr/share/doc/*/copyright' >"$base/etc/dpkg/dpkg.cfg.d/slim"

@@ -53,7 +53,7 @@ is_refused() {
 
 # ---- A missing screen ----
 
-use_gcc 12
+use_gcc 16
 prints 'see line 7'
 expect 1 '^not ok .*cat/first.txt exists' "$cases"
 has 'run: make screens$'
@@ -94,7 +94,7 @@ is_refused 1 "$cases"
 
 # ---- The version and real time are masked, but simulated time is not ----
 
-use_gcc 12
+use_gcc 16
 prints 'line 7 at 1.5 s (raftlab 0.1)' 'seeds from 1, 0.3 s'
 REWRITE_SCREENS=1 expect 0 ' 0 failed$' "$cases"
 

@@ -37,7 +37,7 @@ has '^  as TestFailAgree2B: a server voted for a candidate'
 if ! thorough; then
     tally python3 -B tests/support/class_pages.py "$lab"
 elif needs chromedriver 'the pages' && needs npm 'the pages'; then
-    holds 'axe-core is installed' npm install --prefix "$scratch/axe" --ignore-scripts --no-audit axe-core@4.14.1
+    holds 'axe-core is installed' tests/support/npm_install.sh "$scratch/axe"
     tally /usr/bin/python3 -B tests/support/class_pages.py "$lab" "$scratch/axe/node_modules/axe-core/axe.min.js"
     tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" 9
 fi

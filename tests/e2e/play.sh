@@ -27,7 +27,7 @@ if thorough && needs bwrap 'the playground in a container'; then
         /usr/bin/python3 -B "$root/tests/support/play_server.py" "$lab" container
 fi
 if thorough && needs chromedriver "the page of the playground" && needs npm "the page of the playground"; then
-    holds "axe-core is installed" npm install --prefix axe --ignore-scripts --no-audit axe-core@4.14.1
+    holds "axe-core is installed" "$root/tests/support/npm_install.sh" axe
     tally /usr/bin/python3 -B "$root/tests/support/play_page.py" "$lab" \
         "$root"/build/plain/mutants/student/12-*.so "$root"/build/plain/mutants/kv/07-*.so \
         axe/node_modules/axe-core/axe.min.js "$root/build/plain/zoo/pigeon.so"

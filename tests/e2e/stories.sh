@@ -22,7 +22,7 @@ holds 'the recordings are current; to renew them: make stories' \
 
 cd "$scratch" || exit 2
 if needs chromedriver 'the lectures' && needs npm 'the lectures'; then
-    holds 'axe-core is installed' npm install --prefix axe --ignore-scripts --no-audit axe-core@4.14.1
+    holds 'axe-core is installed' "$root/tests/support/npm_install.sh" axe
     tally /usr/bin/python3 -B "$root/tests/support/story_pages.py" "$lab" axe/node_modules/axe-core/axe.min.js
 fi
 facts_end

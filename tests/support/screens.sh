@@ -32,7 +32,7 @@ fits_the_rows() {
 
 # is_usual_compiler <compiler>: it is the one with which the screens were stored.
 is_usual_compiler() {
-    [ "$(echo __GNUC__ __clang__ __x86_64__ | "$1" -E -P - 2>/dev/null)" = '12 __clang__ 1' ]
+    [ "$(echo __GNUC__ __clang__ __x86_64__ | "$1" -E -P - 2>/dev/null)" = '16 __clang__ 1' ]
 }
 
 # compare_screen <command/case>
@@ -66,7 +66,7 @@ rewrite_screen() {
 # previous call belong. The compiler is the one that has built the solution.
 screen_is() {
     local compiler=${2:-${CC:-cc}}
-    local reason="screens are stored for gcc 12 on x86-64, which $compiler is not"
+    local reason="screens are stored for gcc 16 on x86-64, which $compiler is not"
 
     if [ "${REWRITE_SCREENS:-}" = 1 ]; then
         is_usual_compiler "$compiler" || out=/dev/null fact 'the compiler is the usual one' 1 "$reason"

@@ -31,6 +31,7 @@ open_other_kit() {
     command -v "$other-linux-gnu-gcc" >/dev/null ||
         fail "--other needs the cross compiler $other-linux-gnu-gcc; on Debian and Ubuntu," \
             "install gcc-${other/_/-}-linux-gnu and libc6-dev-${debian_name[$other]}-cross"
+    needs_programs "$(tools/kit/cross_cc.sh $other | cut -d ' ' -f 1)"
 }
 
 cross_build_kit() {
@@ -48,7 +49,7 @@ write_other_program() {
     if [ -z "$OTHER" ] && ! is_checkout; then
         why="--other does not name raftlab's package for $other"
     elif { [ -n "$OTHER" ] || cross_build_kit; } &&
-        CC=$other-linux-gnu-gcc tools/kit/link.sh "$foreign" "$generated" "$kit"; then
+        CC=$(tools/kit/cross_cc.sh $other) tools/kit/link.sh "$foreign" "$generated" "$kit"; then
         # shellcheck disable=SC2034 # for handout.sh
         machines=(x86_64 aarch64)
         return

@@ -7,7 +7,8 @@ systems='ubuntu:22.04 2.35 11
 debian:12-slim 2.36 12
 ubuntu:24.04 2.39 13
 debian:13-slim 2.41 14
-ubuntu:26.04 2.43 15'
+ubuntu:26.04 2.43 15
+debian:forky-slim 2.43 16'
 
 # least_glibc <folder of a raftlab>
 least_glibc() {

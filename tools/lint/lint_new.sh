@@ -36,14 +36,14 @@ mkdir -p build/lint/labs && ln -sfn ../../../course/new-lab build/lint/labs/samp
 # shellcheck disable=SC2317 # xargs calls it
 tidy() {
     local inputs
-    inputs=$(set -o pipefail && clang -w -M -MT '' "${@:2}" "$1" 2>/dev/null |
+    inputs=$(set -o pipefail && clang-22 -w -M -MT '' "${@:2}" "$1" 2>/dev/null |
         sed '1s/^://; s/\\$//' | xargs sha256sum) || inputs=$SRANDOM$SRANDOM
     {
         printf '%s\n' "$settings" "$@" "$inputs"
         grep -F "${headers//|/$'\n'}" <<<"$inputs"
-    } | "$remember" clang-tidy --quiet --header-filter="$headers" "$1" -- "${@:2}"
+    } | "$remember" clang-tidy-22 --quiet --header-filter="$headers" "$1" -- "${@:2}"
 }
-settings=$(clang-tidy --version && git ls-files -zco --exclude-standard '*.clang-tidy' | xargs -0r sha256sum) || exit 2
+settings=$(clang-tidy-22 --version && git ls-files -zco --exclude-standard '*.clang-tidy' | xargs -0r sha256sum) || exit 2
 remember=$(dirname "$0")/remember.sh
 export -f tidy && export headers settings remember
 # By default the analyzer explores 225,000 states of each function, which takes seconds.

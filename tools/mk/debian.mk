@@ -2,18 +2,18 @@
 
 ##@ Distributions
 
-platforms: platforms-debian13 platforms-sid platforms-handout
+platforms: platforms-forky platforms-sid platforms-handout
 
-platforms-debian13-grade: deps ## run make grade in a bare Debian 13; as root
-	@tools/platforms/debian.sh trixie grade
+platforms-forky-grade: deps ## run make grade in a bare Debian forky; as root
+	@tools/platforms/debian.sh forky grade
 
-platforms-debian13: deps ## also try the packages there, and make check as an ordinary user
-	@tools/platforms/debian.sh trixie grade installs check
+platforms-forky: deps ## also try the packages there, and make check as an ordinary user
+	@tools/platforms/debian.sh forky grade installs check
 
 platforms-sid-check: deps ## run make grade and make check in a bare Debian sid; as root
 	@tools/platforms/debian.sh sid grade check
 
-platforms-sid: deps ## test on Debian sid, with five compilers and Ubuntu's flags; as root
+platforms-sid: deps ## test on Debian sid, with gcc, clang and Ubuntu's flags; as root
 	@tools/platforms/debian.sh sid test compilers ubuntu
 
 # After the cross-build, whose tree it shares.

@@ -5,7 +5,7 @@
 #
 # Everything is in build/cross/ARCH:
 #   sysroot   the libraries
-#   cc        the compiler for that sysroot
+#   cc        a compiler of solutions for that sysroot
 #   run       runs a program under qemu-user
 #   tree      links to the sources, with its own build/
 set -euo pipefail
@@ -18,6 +18,8 @@ esac
 cross=$PWD/build/cross/$1
 sysroot=$cross/sysroot
 tools/deps.sh "cross-$1"
+compiler=$(tools/kit/cross_cc.sh $machine)
+[[ $compiler != clang* ]] || tools/deps.sh cross-clang
 mapfile -t libraries < <(awk '$1 ~ /^(build|test)(,|$)/ && $2 ~ /^(pc|h):/ { print $3 }' \
     tools/packages.list | tr , '\n')
 tools/platforms/unpack.sh "$sysroot" host "$1" "${libraries[@]}" libcsv-dev libhiredis-dev "${more[@]}"
@@ -40,6 +42,6 @@ for entry in Makefile *.md */; do
 done
 # ccache must see the compiler itself, and paths that are the same in every checkout.
 CCACHE_BASEDIR=$cross MAKEFLAGS='' exec make --no-print-directory -C "$cross/tree" \
-    "CC=$machine-linux-gnu-gcc --sysroot=$sysroot" \
-    "CLANG=clang --target=$machine-linux-gnu --sysroot=$sysroot" \
+    "CC=$compiler --sysroot=$sysroot" \
+    "CLANG=clang-22 --target=$machine-linux-gnu --sysroot=$sysroot" \
     "PKG_CONFIG=$cross/pkg-config" "${@:2}"

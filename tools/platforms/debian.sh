@@ -6,7 +6,7 @@
 #   installs    the deb, the tarball and "make install", each in a new system
 #   test        "make test"
 #   compilers   builds with each of COMPILERS
-#   ubuntu      imitates the compilers and the default flags of Ubuntu
+#   ubuntu      imitates the default flags of Ubuntu
 # Warnings are errors, and every build is compared with hashes.txt.
 # SYSTEM=folder keeps the system, and reuses it next time.
 set -euo pipefail
@@ -61,17 +61,16 @@ build_with() {
 
 step_compilers() {
     local compiler
-    for compiler in ${COMPILERS:-gcc-15 clang}; do
+    for compiler in ${COMPILERS:-clang-22}; do
         build_with "$compiler" ''
     done
 }
 
-# 22.04 has gcc 11 and no Zydis 4; 24.04 has gcc 13.
+# Not every release has Zydis 4.
 step_ubuntu() {
     local flags='-fcf-protection -fstack-protector-strong -fstack-clash-protection'
     flags="CFLAGS='$flags -Wformat -Wformat-security' LDFLAGS=-Wl,-z,now,-z,relro,--as-needed"
-    build_with gcc-11 "$flags CPPFLAGS=-D_FORTIFY_SOURCE=2 ZYDIS=0"
-    build_with gcc-13 "$flags CPPFLAGS=-D_FORTIFY_SOURCE=3"
+    build_with gcc "$flags CPPFLAGS=-D_FORTIFY_SOURCE=3 ZYDIS=0"
 }
 
 # works <folder of the program>: for a student, on a system without the sources.

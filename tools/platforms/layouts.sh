@@ -5,11 +5,11 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 export UNPACKED=$PWD/build/cross
 arch=$(dpkg --print-architecture)
-version=$(($(gcc -dumpversion) - 1))
+version=$(($(/usr/bin/gcc -dumpversion) - 1))
 
 packages=({cpp,gcc,g++}-"$version" lib{gcc,stdc++}-"$version"-dev)
 # Since gcc 13, the programs are in packages for each processor.
-((version < 13)) || packages+=({cpp,gcc,g++}-"$version-$(gcc -dumpmachine | tr _ -)")
+((version < 13)) || packages+=({cpp,gcc,g++}-"$version-$(/usr/bin/gcc -dumpmachine | tr _ -)")
 tools/platforms/unpack.sh --alone "$UNPACKED/other-gcc" host "$arch" "${packages[@]}"
 tools/platforms/unpack.sh --alone "$UNPACKED/rust-coreutils" host "$arch" rust-coreutils
 

@@ -8,6 +8,7 @@ cross=build/cross/arm64
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 export XDG_STATE_HOME=$scratch
+native=gcc-$($cross/cc -dumpversion)
 
 # hashes <compiler> <command that runs raftlab...>
 hashes() {
@@ -18,7 +19,7 @@ hashes() {
         --impl "$scratch/raft.so" | awk '$1 == "pass" { print $2, $NF }' | grep .
 }
 
-hashes gcc ./raftlab >"$scratch/native"
+hashes "$native" ./raftlab >"$scratch/native"
 hashes $cross/cc $cross/run $cross/tree/raftlab >"$scratch/arm64"
 
 # verdicts <compiler> <command that runs raftlab...>
@@ -32,7 +33,7 @@ verdicts() {
 }
 
 . tests/support/mistakes.sh
-verdicts gcc ./raftlab >>"$scratch/native"
+verdicts "$native" ./raftlab >>"$scratch/native"
 verdicts $cross/cc $cross/run $cross/tree/raftlab >>"$scratch/arm64"
 diff -U0 "$scratch/native" "$scratch/arm64"
 echo "$(wc -l <"$scratch/native") passed, 0 failed"

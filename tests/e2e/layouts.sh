@@ -135,6 +135,8 @@ mkdir 'my tools' && printf '#!/bin/sh\nexec gcc "$@"\n' >'my tools/cc' && chmod 
 for name in 'ccache gcc' "$PWD/my tools/cc" './my tools/cc'; do
     CC=$name shows 0 'compiled in a cage' build good.c -o own.so
 done
+printf '#!/bin/sh\nexec /usr/bin/gcc --sysroot=/nowhere "$@"\n' >'my tools/cc'
+CC='./my tools/cc' shows 2 'does not work here' build good.c -o own.so
 cp /usr/bin/false cc
 PATH=.:$PATH shows 0 'compiled in a cage' build good.c -o own.so
 PATH=$PWD:$PATH shows 2 'does not work here' build good.c -o own.so

@@ -215,7 +215,10 @@ void print_after_fix(const struct options *options, const char *name, FILE *to)
     } else {
         print_subject(options, "test", name, seed != 1 ? &seed : NULL, to);
         print_settings(options, "test", to);
-        fprintf(to, " --seeds %" PRIu64, seeds_after_fix(seed));
+        /* A user's scenario may fail at few seeds, even if 1 is among them. */
+        if (seed != 1 || text_ends_with(name, ".json")) {
+            fprintf(to, " --seeds %" PRIu64, seeds_after_fix(seed));
+        }
     }
 }
 

@@ -19,11 +19,13 @@ int __lsan_is_turned_off(void)
 }
 
 /* Defaults, which ASAN_OPTIONS changes: what the bytes of its shadow mean helps
- * nobody who looks for a mistake in a Raft. The status is that of fatal.c. */
+ * nobody who looks for a mistake in a Raft. The status is that of fatal.c.
+ * To find a use after a return, the sanitizer would move locals to stacks of
+ * its own. But the simulator reads and unwinds the stacks of fibers. */
 const char *__asan_default_options(void);
 const char *__asan_default_options(void)
 {
-    return "print_legend=0:exitcode=3";
+    return "print_legend=0:exitcode=3:detect_stack_use_after_return=0";
 }
 
 const char *__ubsan_default_options(void);

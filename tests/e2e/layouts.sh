@@ -13,6 +13,10 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 unset CC CXX MAKEFLAGS MAKELEVEL
 top=$PWD
+
+# The layouts rearrange the system's own compiler, which may be too old to link a handout.
+builder=$(command -v cc)
+PATH=/usr/bin:$PATH
 layout_sh=$top/tests/support/layout.sh
 [ $# != 0 ] || set -- ubuntu26 redhat linked_headers prefixed_linker module ccache
 
@@ -78,8 +82,11 @@ check_cage() {
 # A handout, a hand-in in each language, and a batch of both.
 check_course() {
     local solution
-    rm -rf handout class grades && mkdir class
-    holds 'a handout' inside "$lab" handout handout --labs raft --tests TestInitialElection2A --machines native || return
+    rm -rf handout class grades && mkdir -p class courses/staff
+    jq -n --arg compiler "$(inside "$lab" flags --compiler)" '{format: "raftlab-course/1", $compiler, labs: {raft: {}}}' \
+        >courses/staff/course.json
+    holds 'a handout' inside env CC="$builder" "$lab" handout handout --course courses/staff \
+        --tests TestInitialElection2A --machines native || return
     expect 0 '^ok +build' inside make -s -C handout doctor
 
     for solution in examples/raft/raft.c tests/zoo/objects/raft.cpp; do

@@ -31,6 +31,7 @@ else
     for folder in /usr /etc /bin /sbin /lib*; do
         borrowed+=(--ro-bind "$folder" "$folder")
     done
+    borrowed+=(--tmpfs /usr/local) # an image has only its distribution's compiler
 fi
 
 # memory_of <pid>: the MB of all processes below it, and the largest of them.

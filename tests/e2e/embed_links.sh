@@ -102,7 +102,7 @@ holds 'other threads go on beside a real run' ./host real_bystander
 
 if needs cmake 'a Raft in C++ with CMake' 3; then
     with_cmake objects "$root/tests/zoo/objects/raft.cpp"
-    expect 0 '0 tests failed out of 2' ctest --test-dir objects --output-on-failure
+    expect 0 '^100% tests passed out of 2' ctest --test-dir objects --output-on-failure
 fi
 
 # ---- A seed repeats, and correct code is never accused ----

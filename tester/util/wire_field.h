@@ -36,6 +36,7 @@ static inline bool wire_take_field(struct bytes from, size_t *at,
     }
     *field = (struct wire_field){.number = tag >> 3, .value = value};
     if ((tag & 7) == WIRE_DELIMITED && value <= from.size - *at) {
+        /* NOLINTNEXTLINE(*.NullPointerArithm): a tag was read from it */
         field->bytes = (struct bytes){from.data + *at, value};
         *at += value;
         return true;

@@ -18,7 +18,7 @@ esac
 cross=$PWD/build/cross/$1
 sysroot=$cross/sysroot
 tools/deps.sh "cross-$1"
-compiler=$(tools/kit/cross_cc.sh $machine)
+compiler=$(tools/kit/cross_cc.sh "$machine")
 [[ $compiler != clang* ]] || tools/deps.sh cross-clang
 mapfile -t libraries < <(awk '$1 ~ /^(build|test)(,|$)/ && $2 ~ /^(pc|h):/ { print $3 }' \
     tools/packages.list | tr , '\n')

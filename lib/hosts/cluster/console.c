@@ -312,6 +312,8 @@ static char *next_word(char **rest)
 /* A bit for each server that the remaining words name; 0 after a message. */
 static unsigned read_servers(const char *verb, char **rest)
 {
+    LAB_ASSERT(cluster.count > 0);
+
     unsigned set = 0;
     for (const char *word; (word = next_word(rest));) {
         bool is_leader = strcmp(word, "leader") == 0;

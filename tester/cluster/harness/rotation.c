@@ -39,7 +39,7 @@ unsigned rotated_servers(const struct lab_test *test, uint64_t seed,
     unsigned servers = 0;
     for (; roles != 0; roles &= roles - 1) {
         int server = rotated_server(test, seed, __builtin_ctz(roles));
-        LAB_ASSERT(server < 32);
+        LAB_ASSERT(server >= 0 && server < 32);
         servers |= 1U << server;
     }
     return servers;

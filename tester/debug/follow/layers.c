@@ -67,7 +67,7 @@ static enum likeness best_likeness(const struct code_map *code, uint16_t file,
                                    uint64_t others)
 {
     enum likeness best = UNLIKE;
-    for (uint16_t i = 0; i < code->file_count; i++) {
+    for (uint32_t i = 0; i < code->file_count; i++) {
         if ((others >> i & 1) && likeness(code, file, i) > best) {
             best = likeness(code, file, i);
         }

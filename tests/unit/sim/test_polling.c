@@ -43,6 +43,7 @@ static void relocks_for_reading(void)
 
 static void tries(void)
 {
+    /* NOLINTNEXTLINE(bugprone-unused-return-value): it only has to poll */
     (void)pthread_mutex_trylock(&taken);
 }
 

@@ -164,6 +164,7 @@ static const char *take_server(const char **at, int servers, uint32_t *set)
         return servers > 1 ? NULL : too_few;
     }
     if (take_whole(at, &number)) {
+        /* NOLINTNEXTLINE(*.BitwiseShift): there are fewer than 32 servers */
         *set |= number < servers ? UINT32_C(1) << number : 0;
         return number < servers ? NULL
                                 : "there is no such server, as they count from "

@@ -5,5 +5,5 @@
 if "$(dirname "$0")/is_current.sh" "$1-linux-gnu-gcc"; then
     echo "$1-linux-gnu-gcc"
 else
-    echo "clang-22 --target=$1-linux-gnu"
+    echo "clang-22 --target=$1-linux-gnu --gcc-toolchain=/usr"
 fi

@@ -43,5 +43,5 @@ done
 # ccache must see the compiler itself, and paths that are the same in every checkout.
 CCACHE_BASEDIR=$cross MAKEFLAGS='' exec make --no-print-directory -C "$cross/tree" \
     "CC=$compiler --sysroot=$sysroot" \
-    "CLANG=clang-22 --target=$machine-linux-gnu --sysroot=$sysroot" \
+    "CLANG=clang-22 --target=$machine-linux-gnu --gcc-toolchain=/usr --sysroot=$sysroot" \
     "PKG_CONFIG=$cross/pkg-config" "${@:2}"

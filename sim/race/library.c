@@ -46,8 +46,12 @@ static bool destroys_exception(void)
  * same values (GCC bug 77704); std::regex uses it. */
 static bool is_shared_object(uintptr_t address)
 {
-    static const char *const objects[] = {"_ZSt4cout", "_ZSt4cerr", "_ZSt4clog",
-                                          "_ZN12_GLOBAL__N_17ctype_cE", NULL};
+    static const char *const objects[] = {"_ZSt4cout",
+                                          "_ZSt4cerr",
+                                          "_ZSt4clog",
+                                          "_ZN12_GLOBAL__N_17ctype_cE",
+                                          "_ZN12_GLOBAL__N_1L7ctype_cE",
+                                          NULL};
     return has_one_of(symbols_at(symbols_place(address)), objects);
 }
 

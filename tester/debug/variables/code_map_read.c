@@ -11,6 +11,7 @@
 
 #include "tester/run/cage/sources.h"
 #include "tester/run/process/cxx_functions.h"
+#include "tester/util/system_header.h"
 #include "tester/util/text.h"
 
 struct reading {
@@ -112,7 +113,7 @@ static bool is_lab_header(const char *path)
             return true;
         }
     }
-    return text_begins_with(path, "/usr/include/");
+    return is_system_header(path);
 }
 
 /* CODE_FILES: it is no file of the solution. */

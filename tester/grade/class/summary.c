@@ -13,6 +13,7 @@
 #include "tester/grade/status.h"
 #include "tester/run/report/findings.h"
 #include "tester/run/report/rules.h"
+#include "tester/util/system_header.h"
 #include "tester/util/text.h"
 
 /* The caller frees the text. */
@@ -45,7 +46,10 @@ static char *line_of_problem(const char *problem)
     line = line ? line : strstr(problem, "error: ");
     line = line ? start_of_line(problem, line) : problem;
     const char *user = strstr(problem, ":   required from here");
-    if (user && user < line && strncmp(line, "/usr/", 5) == 0) {
+    char *file = text_of("%.*s", (int)strcspn(line, ":"), line);
+    bool is_of_library = is_system_header(file);
+    free(file);
+    if (user && user < line && is_of_library) {
         const char *place = start_of_line(problem, user);
         return text_of("%.*s: error in a template of the library",
                        (int)(user - place), place);

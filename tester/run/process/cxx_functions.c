@@ -8,6 +8,7 @@
 
 #include "base/bytes.h"
 #include "tester/util/append.h"
+#include "tester/util/system_header.h"
 #include "tester/util/text.h"
 
 enum { NESTING_MAX = 64 };
@@ -88,8 +89,7 @@ static bool is_library(Dwarf_Die *unit, const char *path)
     Dwarf_Attribute attribute;
     const char *directory =
         dwarf_formstring(dwarf_attr(unit, DW_AT_comp_dir, &attribute));
-    if (!path || strncmp(path, "/usr/include/", 13) == 0 ||
-        strstr(path, "/libstdc++-v3/") ||
+    if (!path || is_system_header(path) || strstr(path, "/libstdc++-v3/") ||
         (directory && strstr(directory, "/libstdc++-v3"))) {
         return true;
     }

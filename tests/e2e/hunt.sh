@@ -169,7 +169,7 @@ assert names("failure") == ["TestTransferRivals"] and suite.get("failures") == "
 assert "TestMembersTwoToOne" in names("skipped") and "TestMembersAdd" not in names("skipped")'
 
 # Both are fixed, but now a connected majority elects nobody.
-shows 1 '^finding 1: the members make progress' hunt --impl ./deadlocks.so "${quick[@]}" --known two/findings.json -o three
+shows 1 '^finding 1: .*E330' hunt --impl ./deadlocks.so "${quick[@]}" --known two/findings.json -o three
 has '^    TestPartialHigherTermShorterLog: 1 of 1 runs'
 has '^gone: election safety .E101., with transfers'
 has '^    three/known-1.json passes'

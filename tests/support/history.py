@@ -32,7 +32,7 @@ UPLOADS = [{"raft.c": RIGHT}, {"raft.c": CRASHES}, {"raft.c": "no C"}, {"design.
 TESTS = {"A": ["TestInitialElection2A", "TestReElection2A", "TestManyElections2A"],
          "B": ["TestBasicAgree2B", "TestFailAgree2B"]}
 # CPU time decides where a run is stopped (docs/grading.md, "Repeatability").
-STOPPED_AT = re.compile(r"^ +at .*\n(?= +replay: .*\n.*E916$)", re.MULTILINE)
+STOPPED_AT = re.compile(r"^ +at .*\n(?= +next: .*\n.*E916$)", re.MULTILINE)
 NAMES = ["ada", "bo", "slow"]
 
 

@@ -266,11 +266,18 @@ has 'the run is too long to record' # so it has more than 10 million steps
 # No machine repeats a million calls twice in a second.
 shows 1 'time ran out' why --seconds 1
 
-if needs g++ 'a lambda that captures by reference' 6; then
+# A run that depends on fresh memory leads to the race detector.
+patch -s -o raft.c "$compact" "$data"/../../mutants/causes/741-*.patch
+expect 2 'has not initialized' student test TEST=TestPersist32C SEEDS=1
+ends 'make race TEST=TestPersist32C SEED=1'
+
+if needs g++ 'a lambda that captures by reference' 8; then
     "$lab" new --c++ ../cxx >/dev/null && cd ../cxx || exit 2
     patch -s -o raft.cpp "$data/raft.cpp.txt" "$data"/x1*.patch
     expect 2 '^fail ' student test TEST=TestBasicAgree2B SEEDS=1
-    ends 'make race TEST=TestBasicAgree2B SEED=1'
+    # Whether the run is erratic depends on what the compiler has left on the stack.
+    has '^Next: make (why|race TEST=TestBasicAgree2B SEED=1)$'
+    why 'uses a local variable'
     expect 2 'a local variable of server.*(give the other thread a copy|whose function has returned)' \
         student race TEST=TestBasicAgree2B SEEDS=1
     has_no 'hold the same mutex'

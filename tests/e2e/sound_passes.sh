@@ -81,7 +81,7 @@ shrink_reports_the_failure_that_its_file_shows() {
     has_no 'no committed command is lost'
 
     shows 1 'which the test does not check' shrink --seconds 3600
-    shows 1 "^  $(jq -r .breaks.rule shrunk.json): " run shrunk.json --impl "$buggy" --no-diagnosis
+    shows 1 "^  breaks \"$(jq -r .breaks.rule shrunk.json)\": " run shrunk.json --impl "$buggy" --no-diagnosis
 }
 
 # ---- Followers catch up before the last command ----

@@ -53,8 +53,8 @@ diagnoses() {
     "$lab" "${@:2}" "${reader[@]}" --json "$scratch/report.json" >"$out" 2>&1
     expect 0 "^$1\$" jq -r '[.tests[] | (.failure // .runs[0]).diagnosis |
         (.also_found[]? | select(test("before the start of a block")) | "found"),
-        (select(.seen).not_checked[]? | select(test("^memory accesses")) | "unguarded"),
-        (select(.seen | not).not_checked[]? | select(test("--no-diagnosis")) | "skipped")
+        (.not_checked[]? | select(test("^memory accesses")) | "unguarded"),
+        (.not_checked[]? | select(test("^earlier mistakes")) | "skipped")
         ] | join(" ")' "$scratch/report.json"
 }
 

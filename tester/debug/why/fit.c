@@ -483,6 +483,23 @@ static bool has_remark(const struct page *page)
     return has;
 }
 
+/* Join the steps if that makes room for a better statement of the first item.
+ */
+static void add_first_quotes(struct page *page, size_t most)
+{
+    struct page joined = *page;
+    joined.joins_steps = true;
+    add_quotes(&joined, LEADS_TO_EVENT, most);
+    add_quotes(page, LEADS_TO_EVENT, most);
+
+    for (size_t i = 0; i < QUOTES_MAX; i++) {
+        if (page->items[0].chosen[i] != joined.items[0].chosen[i]) {
+            *page = joined.items[0].chosen[i] ? joined : *page;
+            return;
+        }
+    }
+}
+
 static void choose(struct page *page)
 {
     choose_steps(page);
@@ -496,7 +513,7 @@ static void choose(struct page *page)
         add_conditions(page, BEST_CONDITION);
     }
     add_items(page, WENT_WRONG);
-    add_quotes(page, LEADS_TO_EVENT, has_remark(page) ? FEW : PAIR);
+    add_first_quotes(page, has_remark(page) ? FEW : PAIR);
     add_conditions(page, urgent);
 
     add_quotes(page, LEADS_TO_EVENT, FEW);

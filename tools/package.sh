@@ -57,7 +57,9 @@ deb() {
     follow_policy "$root" "$maintainer"
     # dpkg-shlibdeps insists on running in a source package.
     touch "$scratch/debian/control"
-    libraries=$(cd "$scratch" && dpkg-shlibdeps -O --warnings=0 "$root"/usr/lib/raftlab/{raftlab,cluster-host})
+    # The system's libgcc_s comes first, because that of a compiler under another prefix has no package.
+    libraries=$(cd "$scratch" && dpkg-shlibdeps -O --warnings=0 -l"/lib/$(dpkg-architecture -qDEB_HOST_MULTIARCH)" \
+        "$root"/usr/lib/raftlab/{raftlab,cluster-host})
     cat >"$root/DEBIAN/control" <<END
 Package: $name
 Version: $version

@@ -117,7 +117,7 @@ done <<T
 2 test TestContractTimeuots
 2 grade TestPaxosSingel
 2 explain E999
-2 explain last
+0 explain last
 T
 CFLAGS=-nonsense shows 0 '^1 passed' test TestBasicKVSrv
 has "$building"

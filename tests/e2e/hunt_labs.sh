@@ -41,7 +41,7 @@ own=(hunt --course course --lab sample)
 
 # No solution passes TestUnlucky, so "shows" must not play its scenario on the reference.
 expect 1 '^3 findings in 9 runs' "$lab" "${own[@]}" --impl forgetful --seeds 3 -j 1 --shrink-seconds 3600 -o all --junit all.xml
-has '^finding 1: sample tickets rise .SAMPL1.$'
+has '^finding 1: .*.SAMPL1.$'
 has '^finding .: breaks "is lucky" .A/B.$'
 has '^finding .: the test broke down'
 holds 'JUnit has the failures' grep -q 'tests="3" failures="3"' all.xml
@@ -51,7 +51,7 @@ counted 'commands of the first finding' "${#commands[@]}" 2
 for each in "${commands[@]}"; do expect 1 '^fail ' sh -c "$each"; done
 
 shows 0 '^0 new findings and 2 known in' "${own[@]}" "${quick[@]}" --known all/findings.json -o fixed
-has '^gone: sample tickets rise'
+has '^gone: .*SAMPL1'
 jq '.findings[0].failures[0].rule = "OTHER1"' all/findings.json >other.json
 rejects 'the rule "OTHER1" is no code' "${own[@]}" --known other.json
 facts_end

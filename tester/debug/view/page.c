@@ -38,8 +38,8 @@ __asm__(".pushsection .rodata\n"
 /* clang-format on */
 extern const char page_html[], page_style[], page_scripts[];
 
-/* For the rows. With scripts and verdicts, the page of a shrunk run stays below
- * 250 kB, and any page below 2 MB. */
+/* For the rows. With scripts and verdicts, the page of a shrunk run stays near
+ * 300 kB at most, and any page below 2 MB. */
 enum { SHRUNK_BYTES = 75000, WHOLE_BYTES = 1680000, TEXT_MOST = 6000 };
 
 /* Variables add this much at most, which the tabs share. */
@@ -222,7 +222,9 @@ static void write_code(const char *code, FILE *to)
     while (*code != '\0') {
         code += strspn(code, " \n");
         size_t size = strcspn(code, "\n");
-        if (size > 0 && !text_begins_with(code, "//")) {
+        if (text_begins_with(code, "/*")) {
+            size = (size_t)(strstr(code, "*/") - code) + strlen("*/");
+        } else if (size > 0 && !text_begins_with(code, "//")) {
             fprintf(to, "%.*s\n", (int)size, code);
         }
         code += size;

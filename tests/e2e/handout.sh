@@ -127,7 +127,7 @@ expect 0 "$everything" student 0-warmup grade SEEDS=2
 
 expect 2 "$nothing" student raft grade
 has 'no connected server became leader'
-expect 2 '^Task 1 of 7: a candidate asks for votes' student raft next
+expect 2 '^Task 1 of 25: a candidate asks for votes' student raft next
 cp tests/plugins/compact/raft.c "$kit/raft"
 expect 0 "$everything" student raft next
 has '^You have finished this lab'

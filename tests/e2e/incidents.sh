@@ -82,7 +82,7 @@ while read -ra command && read -r repaired; do
     fact 'the repaired code passes the shrunk scenario' $?
     command[-1]=$repaired
     shows 0 '^20 passed' "${command[@]}"
-done < <(sed -n 's/^    \.\/raftlab //p; s/^It passes with `\([^`]*\)`.*/\1/p' <<<"$gallery")
+done < <(sed -n 's/^    \.\/raftlab //p; s/^[A-Za-z ]* passes with `\(--impl \)\?\([^`]*\)`.*/\2/p' <<<"$gallery")
 counted incidents $told "$(grep -c '^### ' <<<"$gallery")"
 
 # ---- Each fault begins and ends, and the tools follow ------------------------

@@ -98,7 +98,7 @@ if needs c++; then
     "$lab" new --c++ cxx >/dev/null && echo 'int helper() { return 1; }' >"cxx/my \$log (#1).cpp"
     holds 'C++ may have such names too' at cxx
     echo 'int helper() { return 2; }' >"cxx/my \$log (#1).cpp"
-    expect 0 "^g\+\+ 'my .log" at cxx
+    expect 0 "^g\+\+ -c 'my .log" at cxx
     has_no 'raft.cpp'
 fi
 

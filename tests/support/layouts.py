@@ -119,6 +119,10 @@ def clusters(page, draw):
             page.script("controls.chosen = -1")
             page.press("h", "W")
             page.press("x", "s", "w") if servers == 3 else page.press("s", "w")
+            # By luck, a majority may have the entry before the leader counts too few copies.
+            for _ in range(20):
+                if not page.text("#head"):
+                    page.press("s", "w")
             assert page.text("#head"), "the run has not failed"
             check_panes(page, f"{servers} servers with a banner")
 

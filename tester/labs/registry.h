@@ -67,7 +67,7 @@ bool lab_part_is_own(const char *word, const char *lab);
 bool lab_test_is_graded(const struct lab_test *test);
 
 /* Find a test by its name here, else by its name in the earliest year that has
- * it ("TestBackup3B"), or in a given one ("2025:TestBasic4A"). NULL: none. */
+ * it, or in a given one ("2025:NAME"). NULL: none. */
 const struct lab_test *lab_test_find(const char *name);
 
 /* The same among the tests of first_steps.c alone. lab_tests() leaves these

@@ -35,7 +35,7 @@ repair() {
     while IFS='#' read -r target anchor; do
         file=${1%/*}/${target:-${1##*/}}
         if [ ! -e "$file" ]; then
-            edits+=(-e "s|\[([^]]*)\]\($target(#[^)]*)?\)|\1|g")
+            edits+=(-e "s|\[([^][]*)\]\($target(#[^)]*)?\)|\1|g")
             [[ -z ${SOURCES-} || -e $SOURCES/$file ]] || refuse "$1" "$target"
         elif [[ -z $anchor || $file != *.md ]] || has_anchor "$file" "$anchor"; then
             continue
@@ -46,7 +46,7 @@ repair() {
             edits+=(-e "s|\]\($target#${anchor//[^[:alnum:]_-]/.}\)|]($target)|g")
         fi
     done < <(grep -oE '\]\([[:alnum:]_./-]*(#[^) ]*)?\)' "$1" | sed 's/^..//; s/.$//' | sort -u)
-    [ ${#edits[@]} = 0 ] || sed -i -E "${edits[@]}" "$1"
+    [ ${#edits[@]} = 0 ] || sed -i -zE "${edits[@]}" "$1"
 }
 
 for document; do

@@ -120,7 +120,7 @@ shows 2 '^35 graded, 0 kept from before, 2 not graded' term staff
 has "^for the staff: Zeke Zelkova_105 has no score: 'handin.zip/a/raft.c' and"
 has_no '^import staff/grades/2A'
 has '^for the staff: Ian Ironwood_96 now passes 1 test that no earlier upload passed'
-holds 'one student has no time for 2A' grep -E '^<tr data-code=doubtful-time><td><a href="reports/Ray%20Rowan[^<]*</a><td>' staff/grades/2B/index.html
+holds 'one student has no time for 2A' grep -E '^<tr data-code=doubtful-time><td><a href="reports/Ray%20Rowan[^<]*</a> <small>[^<]*</small><td>' staff/grades/2B/index.html
 holds 'the scores for 2B' "$course" check_book moodle.csv staff/grades/2B/gradebook.csv Grade 4 1
 holds 'the second deadline has seeds of its own' is_true_of_list 'map([.tests[0].runs[].seed]) | .[0] - .[1] == .[0] and all(length > 0)' \
     staff/grades/2A/reports/birchbo_*/report.json 'staff/grades/2B/reports/Bo Birch_129/report.json'

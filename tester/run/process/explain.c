@@ -521,7 +521,7 @@ static void explain_site(struct explainer *explainer, struct verdict *verdict,
              where[0] || is_global ? where : "?");
     if (verdict->run.end == SIM_DONE && !verdict->diagnosed.is_complete) {
         clean_line(line, sizeof(verdict->advised.what));
-        notes_add(&verdict->noted, "never freed", site.near, line);
+        notes_add(&verdict->noted, LEFT_OVER_RULE, site.near, line);
     } else {
         verdict->sites.at[verdict->sites.count++] = site;
         text_put(places, "%s\n", line);

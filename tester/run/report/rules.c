@@ -103,7 +103,9 @@ struct broken_rule rule_as_broken(const char *name)
 {
     const struct rule *rule = rule_find(name);
     bool is_built_in = rule && rule < rules + BUILT_IN_COUNT;
-    bool is_fault = strcmp(name, SIM_LOOP_RULE) == 0; /* a kind of livelock */
+    /* These two only refine a built-in rule. */
+    bool is_fault =
+        strcmp(name, SIM_LOOP_RULE) == 0 || strcmp(name, LEFT_OVER_RULE) == 0;
     bool is_claim =
         is_built_in ? rule_is(rule, CLAIM) : !is_fault && strchr(name, ' ');
 

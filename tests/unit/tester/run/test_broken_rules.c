@@ -46,6 +46,7 @@ START_TEST(a_fault_or_a_topic_keeps_its_name)
     ck_assert(strcmp(rule_as_broken("double free").text, "double free") == 0);
     ck_assert(strcmp(rule_as_broken("RPC count").text, "RPC count") == 0);
     ck_assert(strcmp(rule_as_broken(SIM_LOOP_RULE).text, SIM_LOOP_RULE) == 0);
+    ck_assert(strcmp(rule_as_broken("never freed").text, "never freed") == 0);
     ck_assert(strcmp(rule_as_broken("").text, "") == 0);
 }
 END_TEST

@@ -89,7 +89,9 @@ for file in build/optimized/{raftlab,labs-program} "$scratch"/{framework,tests}.
     has_no '^-O0$'
 done
 shows 0 . autograder "$scratch/autograder" --tests TestInitialElection2A
-expect 0 '^-O2$' levels "$scratch/autograder/classroom50/raftlab/raftlab"
+# The other bundle may lose its debug information, to fit its platform.
+unzip -q "$scratch/autograder/gradescope.zip" raftlab/raftlab -d "$scratch/unzipped"
+expect 0 '^-O2$' levels "$scratch/unzipped/raftlab/raftlab"
 has_no '^-O0$'
 
 thorough || facts_exit

@@ -19,7 +19,8 @@ new() {
         return
     fi
     mirror=$(tools/platforms/mirror.sh)
-    debootstrap --variant=minbase "$1" "$root" "$mirror"
+    # All suites share sid's script, but debootstrap knows none that are much newer than itself.
+    debootstrap --variant=minbase "$1" "$root" "$mirror" sid
     apt-config dump | sed -nE '/^Acquire::(https?::|Check-)/p' >"$root/etc/apt/apt.conf.d/host"
     cp /etc/hosts "$root/etc"
     echo 'student:*:1000:1000::/student:/bin/bash' >>"$root/etc/passwd"

@@ -3,6 +3,7 @@
  * variant. The same seed gives the same report. */
 #include <stdio.h>
 
+#include "sim/detector.h"
 #include "sim/node.h"
 #include "sim/plugin.h"
 #include "tests/plugins/race/race.h"
@@ -21,7 +22,8 @@ static struct {
     const char *name; /* of a litmus program */
     void (*run)(void);
     bool races;
-    bool restarted; /* it runs in the server's second life */
+    bool restarted;       /* it runs in the server's second life */
+    const void *first_pc; /* of an access before each program, or NULL */
 } now;
 
 static void open_program(const char *file)
@@ -38,11 +40,16 @@ static void close_program(void)
 {
     sim_plugin_free(now.plugin);
     now.restarted = false;
+    now.first_pc = nullptr;
 }
 
 static void run_litmus(void *unused)
 {
+    static int elsewhere;
     (void)unused;
+    if (now.first_pc) {
+        race_observe(&elsewhere, sizeof(elsewhere), true, now.first_pc);
+    }
     now.run();
 }
 
@@ -178,8 +185,13 @@ static size_t find(const char *name)
     return index - 1;
 }
 
+/* The kernel may map images any distance apart, and the report is the same. */
 START_TEST(a_report_names_threads_functions_and_bytes)
 {
+    const void *const first_pcs[] = {nullptr, (const void *)UINT16_MAX,
+                                     (const void *)(UINTPTR_MAX / 2)};
+    now.first_pc = first_pcs[_i];
+
     struct sim_result *result = run(find("byte_of_word"), 1, SIM_FIFO);
     ck_assert_int_eq(result->end, SIM_RACE);
     ck_assert_str_eq(
@@ -261,7 +273,8 @@ SUITE(sim_race)
     tcase_add_loop_test(tcase, libc_functions_are_watched, 0, 3);
     tcase_add_loop_test(tcase, a_restarted_server_is_watched_as_well, 0, 3);
     tcase_add_test(tcase, the_same_seed_gives_the_same_report);
-    tcase_add_test(tcase, a_report_names_threads_functions_and_bytes);
+    tcase_add_loop_test(tcase, a_report_names_threads_functions_and_bytes, 0,
+                        3);
     tcase_add_test(tcase, what_lay_on_a_stack_before_is_forgotten);
     tcase_add_test(tcase, nothing_is_watched_without_the_option);
     suite_add_tcase(suite, tcase);

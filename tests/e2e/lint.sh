@@ -253,6 +253,8 @@ document() {
 
 cite '' '§5.1 (2): see base/x.c, raft/x.c and base/*.c; Figure 8; thesis §3.10'
 cite 'base/x.c:3: document: docs/none.md is not there' 'See docs/none.md.'
+cite '' $'See docs/rules.md, "5.1\n * Some".'
+cite 'base/x.c:3: heading: docs/rules.md has no heading "None"' 'See docs/rules.md, "None".'
 cite 'docs/rules.md has no §5.2' 'docs/rules.md §5.2'
 cite 'docs/rules.md has no §6' 'docs/rules.md §5 and §6'
 cite 'base/x.c:4: section: docs/rules.md has no §5.10' 'By

@@ -31,7 +31,7 @@ UPLOADS = [{"raft.c": RIGHT}, {"raft.c": CRASHES}, {"raft.c": "no C"}, {"design.
            {"raft.c": CRASHES, "notes.c": "no C"}, {}]
 TESTS = {"A": ["TestInitialElection2A", "TestReElection2A", "TestManyElections2A"],
          "B": ["TestBasicAgree2B", "TestFailAgree2B"]}
-# CPU time decides where a run is stopped (docs/grading.md, "Repeatability").
+# CPU time decides where a run is stopped (docs/grading.md, "The budget").
 STOPPED_AT = re.compile(r"^ +at .*\n(?= +next: .*\n.*E916$)", re.MULTILINE)
 NAMES = ["ada", "bo", "slow"]
 

@@ -1,6 +1,6 @@
 /* deadline.h - describes the class at one deadline, as a JSON object.
  * Layer: tester/grade/class. Not thread-safe; nothing blocks or fails. The
- * members: docs/reports.md, "The record of a term".
+ * members: tester/grade/README.md, "The record of a term".
  *
  * On disk (deadline_file.h), a deadline of a term holds only who handed in what
  * and when. While the term is graded, it also gets the staff's decisions, the

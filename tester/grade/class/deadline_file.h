@@ -1,6 +1,6 @@
 /* deadline_file.h - the file that holds one deadline (deadline.h).
- * Layer: tester/grade/class. Not thread-safe. The format: docs/reports.md, "The
- * record of a term". */
+ * Layer: tester/grade/class. Not thread-safe. The format:
+ * tester/grade/README.md, "The record of a term". */
 #ifndef TESTER_GRADE_CLASS_DEADLINE_FILE_H
 #define TESTER_GRADE_CLASS_DEADLINE_FILE_H
 

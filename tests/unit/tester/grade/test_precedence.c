@@ -1,6 +1,7 @@
 /* test_precedence.c - a group of failures is represented by the test that
  * "raftlab next" reaches first, or else by its gate.
- * Layer: tests. The rule is that of docs/grading.md, "The output". */
+ * Layer: tests. The rule is that of tester/grade/README.md, "The failure that a
+ * grade shows". */
 #include "tests/support/suites.h"
 
 #include <string.h>

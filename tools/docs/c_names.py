@@ -18,7 +18,6 @@ from pathlib import Path
 from typing import Iterator
 
 NOT_OFFERED = {
-    "docs/benchmarks.md": "measure",  # in a benchmark's source
     "docs/cluster.md": "execAsPipeline multi pipeline",  # clients of Redis
     "docs/cpp.md": "call_X get sync_with_stdio wait_for",
     "docs/determinism.md": "f hash",

@@ -15,6 +15,7 @@
 #include "sim/plugin.h"
 #include "sim/snapshot.h"
 #include "tester/cluster/harness/impl.h"
+#include "tester/cluster/harness/output.h"
 #include "tester/cluster/scenario/format/rotated.h"
 #include "tester/run/cage/cage.h"
 #include "tester/run/cage/survey.h"
@@ -141,6 +142,23 @@ void sim_plugin_map(struct sim_plugin *plugin, size_t copies)
 bool sim_plugin_rewindable(const struct sim_plugin *plugin)
 {
     (void)plugin;
+    abort();
+}
+
+bool sim_plugin_writes_directly(const struct sim_plugin *plugin)
+{
+    (void)plugin;
+    abort();
+}
+
+void output_hold(struct held_output *held)
+{
+    (void)held;
+    abort();
+}
+
+void sim_suspect_loops_early(void)
+{
     abort();
 }
 

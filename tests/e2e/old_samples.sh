@@ -4,10 +4,10 @@
 # covers: tests/releases/stored tests/support/release_samples.sh
 # covers: base lib/lincheck raftcore traft lib/hosts/cluster labapi raftapi sim/plugin* sim/image tester course/handout
 # covers: :!tester/labs :!tester/cluster/oracle :!tester/debug/diagnose :!tester/debug/variables :!**/*.md
-# needs: lib plain-kit stored-samples
+# needs: lib plain-kit stored-samples sample-plugins
 #
-# Opens the files of each release that the stage releases leaves out. A new source counts as
-# a reader of stored files unless its folder is excluded above.
+# Opens the files of each release that the stage releases leaves out, and those of this version
+# once they are packed. A new source counts as a reader of stored files unless its folder is excluded above.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

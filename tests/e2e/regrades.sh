@@ -211,7 +211,9 @@ remarks stopped changed 'map(.text | [scan("[0-9]+")]) == [["20", "19"], ["7", "
 
 # ---- What the releases stored ---------------------------------------------------------------
 
-# The rubric has gained a test since, and the folder is no longer where it was.
+# The rubric has gained a test since, and the folder is no longer where it was. Only the
+# samples of this version can be of the build that has graded the batches above.
+build=$(jq -r .finished.terms.build stopped/.batch.json)
 for stored in "$root"/build/stored/*/grades/.batch.json; do
     is_true .command "$stored" || continue
     cd "$(mktemp -d -p "$scratch")" && cp -R --no-preserve=mode "${stored%/*/*}"/{grades,submissions,*.json} . || exit 2
@@ -224,7 +226,7 @@ for stored in "$root"/build/stored/*/grades/.batch.json; do
     holds 'only the correction changes the grade' is_true_of_list \
         '.[1].score -= 1 | map([.score, .rubric_hash, .seal.key]) | .[0] == .[1]' published.json $report
     remarks grades changed 'map(.submissions[]) == ["ada"]'
-    remarks grades other-build 'length == 1'
+    remarks grades other-build "length == $(jq --arg build "$build" 'if .build == $build then 0 else 1 end' published.json)"
     reached=$((${reached:-0} + 1))
 done
 counted 'stored batches' "${reached:-0}" "$(grep -l '"command"' "$root"/build/stored/*/grades/.batch.json | wc -l)"

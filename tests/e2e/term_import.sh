@@ -85,17 +85,20 @@ each_stored_batch_keeps_its_score_and_takes_a_correction() {
 
 each_stored_batch_keeps_its_seeds_and_is_open_to_appeal() {
     thorough || return
-    local release report=reports/ada/report.json count=0
+    local release report=reports/ada/report.json count=0 this_build=$lab
     for release in "$root"/build/stored/*/; do
         stored_batch "$(basename "$release")"
         shows 0 '' term staff --import grades
         shows 0 '^confirmed' appeal grades/reports/ada/student/report.json --course staff --impl submissions/ada.c
         has '^seal: valid'
 
+        # Only another build runs the tests again, and this one may have written this version's samples.
+        [ ! -d "staff/record/programs/$(jq -r .build grades/$report)" ] || other_build
         mkdir -p staff/uploads && cp -R submissions staff/uploads/raft
         shows 0 '^1 graded' term staff --rerun raft
         has_scores raft ada=30/
         holds 'the same seeds have run' diff <(seeds grades/$report) <(seeds staff/grades/raft/$report)
+        lab=$this_build
         count=$((count + 1))
     done
     counted releases $count "$(find "$root/tests/releases/stored" -name '*.tar.xz' | wc -l)"

@@ -109,8 +109,10 @@ holds "a drop leaves the past alone" diff "$scratch/before" <(log | grep '^\[ *[
 
 # ---- Optional functions ------------------------------------------------------
 
-scenario "$members" "${led[@]}" read_index
+scenario "$three, \"voters\": [0, 1, 2]" "${led[@]}" read_index
 shows 3 'does not define raft_read' run "$file" --impl build/plain/raft.so
+scenario "$members" "${led[@]}" read_index
+shows 3 'does not define raft_change' run "$file" --impl build/plain/raft.so
 shows 0 '^1 passed' run "$file" --verify
 scenario "$members" "${led[@]}" 'partition, "with": [0]' read_index
 shows 0 '^1 passed, 0 failed$' run "$file" --judge # the read never returns

@@ -131,8 +131,9 @@ class Term:
         for part, upload in enumerate(uploads):
             spent.append(0 if upload.stage == MISSING else min(days_late(upload, part), self.free - sum(spent)))
 
+        # The last score stands, but an extension that takes effect now gives back the free days that it covers.
         if k > 0 and uploads[k].stage == MISSING:
-            return self.model(name, k - 1)
+            return self.model(name, k - 1)[0], self.free - sum(spent)
 
         total = 0
         for test, part in TESTS.items():

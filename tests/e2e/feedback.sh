@@ -40,10 +40,10 @@ follow() {
     local command count=0
     while read -r command; do
         holds "$command" sh -c "$command"
-        sed -n '/^cc .*lines.so/,$p' "$out" | tr -s ' \n' ' ' >"$case_folder/why"
+        sed -n '/^cc .*--lines$/,$p' "$out" | tr -s ' \n' ' ' >"$case_folder/why"
         [[ $command != *'make why'* ]] || holds 'and it ends with that failure' grep -F -- "$2" "$case_folder/why"
         count=$((count + 1))
-        rm -rf build/lines.so build/raftlab
+        rm -rf build/lines{,.so} build/raftlab
     done < <(sed -nE 's/^ *(next|explain): //p' "$1" | sort -u)
     fact 'the feedback has commands' $((count < 2))
 }

@@ -95,6 +95,15 @@ a_newcomer_inherits_nothing_from_a_namesake_who_has_left() {
     remarks 2B unclear-person '[["Same Name_13"]]'
 }
 
+a_login_that_has_changed_does_not_outrank_an_address() {
+    thorough || return
+    sheet 2A Username && upload 1 'Ada Ash' ada 02-01 ash && upload 2 'Same Name' two 02-08 first
+    sheet 2B Username && upload 11 'Ada Ash' ada 02-15 ash && upload 12 'Same Name' two 02-15 second
+    sheet 2C Username && upload 21 'Ada Ash' ada 02-22 ash && upload 23 'Same Name' three 02-22 second
+    grades '100/3 49/3'
+    remarks 2C unclear-person '[["Same Name_23"]]'
+}
+
 namesakes_without_addresses_are_unclear_until_a_list_has_those() {
     thorough || return
     sheet 2A && upload 1 'Same Name' '' 02-01 && upload 2 'Same Name' '' 02-08 && upload 3 'Zed Other' '' 02-03

@@ -286,7 +286,7 @@ static bool have_one_name(const struct entry *a, const struct entry *b)
 }
 
 /* An id outranks a name. But it may have been given to somebody else, if a more
- * reliable id differs as well. */
+ * reliable id differs as well, and that somebody may be a namesake. */
 static void join_by_id(struct people *people, enum id_kind kind, size_t a,
                        size_t b)
 {
@@ -296,12 +296,14 @@ static void join_by_id(struct people *people, enum id_kind kind, size_t a,
         return;
     }
 
-    if (ids_differ(people, a, b, kind) && !have_one_name(x, y)) {
+    if (ids_differ(people, a, b, kind)) {
         if (was_renumbered(people, a, kind) ||
             was_renumbered(people, b, kind)) {
             return;
         }
-        add_doubt(people, DOUBT_ID_ALONE, a, b);
+        if (!have_one_name(x, y)) {
+            add_doubt(people, DOUBT_ID_ALONE, a, b);
+        }
     }
     join(people, a, b);
 }

@@ -70,7 +70,7 @@ shows 0 ' passed, 0 failed$' run shrunk.json --impl "$root/course/labs/gossip/so
 on 10 '^server . restarted at .*; the way of id' why TestGossipRestarts --seconds 3600
 on 06 'confirmed = g->log.all_count' why TestGossipConcurrent --seconds 3600
 on 18 '\*share = state->of\[i\]' why TestCounterLate --seconds 3600
-on 05 'also found: mutex held over a call' why TestGossipSlowPeers --seconds 3600
+on 05 'also found in the original run: mutex held over a call' why TestGossipSlowPeers --seconds 3600
 on 13 'LIST_COPY\(rumour, news.all, g->log.all, 0, end\)' why TestGossipOnlyNews --seconds 3600
 
 # With pull, a rumour travels in replies, so the late server's own call matters.

@@ -22,7 +22,7 @@ shows 0 "^$models passed, 0 failed" test right --course cs --judge
 
 rows=0
 while IFS='|' read -r name says; do
-    shows 1 "^  history fits: $says" test "TestWrong$name" --course cs --judge --no-diagnosis
+    shows 1 "^  breaks \"history fits\": $says" test "TestWrong$name" --course cs --judge --no-diagnosis
     rows=$((rows + 1))
 done <<'T'
 Register|key "k": clerk 1's cas "1" to "2" -> mismatch, from .* fits no order

@@ -28,7 +28,7 @@ scenario() {
 
 holds 'the bug builds' make BUG=1
 # About one run in eleven erases a disk and then restarts another server.
-shows 1 '^finding 1: one failure' hunt TestEmptyDisks --seeds 200 --shrink-seconds 3600 -o found "${where[@]}"
+shows 1 '^finding 1: .*\(ONE\)$' hunt TestEmptyDisks --seeds 200 --shrink-seconds 3600 -o found "${where[@]}"
 json_has found/1-ONE.json 'any(.steps[]; .do == "erase_disk") and (.steps | length) <= 4'
 shows 1 '^0 passed, 20 failed' run found/1-ONE.json "${where[@]}"
 holds 'the repair builds' make
@@ -59,11 +59,11 @@ shows 0 "$by_kind" run s.json --seed 1 --log all "${where[@]}"
 
 restart='{"do": "restart", "server": 0, "after_ms": 100}'
 scenario "$restart"', {"do": "restart", "server": 1, "after_ms": 100}'
-shows 0 'step 2: this crash would exceed the limit' run s.json "${where[@]}"
+shows 0 '^step 2 .* had no effect: this crash would exceed the limit' run s.json "${where[@]}"
 
 check_rules() {
     scenario '{"do": "lose", "next": "Unsent"}, {"do": "crash", "server": 0}'
-    shows 0 'step 1: no such message was sent' run s.json --judge "${where[@]}"
+    shows 0 '^step 1 .* had no effect: no such message was sent' run s.json --judge "${where[@]}"
     scenario '{"do": "lose", "next": "Unsent"}, {"do": "heal"}'
     shows 3 'no other fault took effect' run s.json "${where[@]}"
     scenario '{"do": "lose", "next": "Unknown"}, '"$restart"

@@ -356,7 +356,7 @@ const char about_verdicts[] =
     "  deadlock          threads wait for each other forever\n"
     "  livelock          threads are busy but make no progress\n"
     "  timeout           the run reached its limit of virtual time\n"
-    "  not judged        the run was stopped after 300 s of CPU time\n"
+    "  not judged        the run took 300 s of CPU time, or the machine's memory\n"
     "  not run           skipped after stopped runs, or at a closed gate\n"
     "  nondeterministic  found by --verify\n"
     "  no verdict        the judge could not confirm a pass\n"

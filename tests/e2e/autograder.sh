@@ -168,6 +168,12 @@ if thorough; then
         $compact >"$scratch/hog.c"
     gradescope namespaces "$scratch/hog.c"
     json_holds "what takes all memory earns 0" "$results" "$score == 0"
+    # That one may reach its own limit between two looks. This one waits to be killed.
+    grow='for (int i = 0; i < 800000; i++) __builtin_memset(malloc(1000), 1, 1000);'
+    sed "s/^    restore(rf);/$grow for (;;) {}/" $compact >"$scratch/large.c"
+    gradescope namespaces "$scratch/large.c"
+    json_holds "what the container has no room for earns 0, and is told why" "$results" \
+        "$score == 0 and (tojson | test(\"more than 512 MiB\"))"
     # So many seeds that no machine is done in time.
     rubric=$home/source/raftlab/rubrics/raft.json
     jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"

@@ -51,6 +51,10 @@ enum { RUNNER_GRACE_S = 2 };
 /* A simulated run may sleep for this multiple of runner_limit_s() in all. */
 enum { RUNNER_SLEEP_FACTOR = 4 };
 
+/* Far more than a correct solution needs, and yet within the limit. A small
+ * container may have no room for such a run, and is not at fault for that. */
+uint64_t runner_large_bytes(const struct runner_options *options);
+
 /* What a run may have in memory, with all that the limit does not count. */
 uint64_t runner_held_bytes(const struct runner_options *options);
 
@@ -67,7 +71,7 @@ void runner_child_budget(int cpu_s);
 /* Run the job, and end. */
 _Noreturn void runner_child_run(const struct runner_start *start);
 
-/* Why the parent has killed a child. */
+/* Why the parent, or the system, has killed a child. */
 enum runner_stop {
     RUNNER_STOP_NONE,
     RUNNER_STOP_BLOCKED, /* it neither computed nor ended */
@@ -75,6 +79,7 @@ enum runner_stop {
     RUNNER_STOP_COPIES,  /* its copies took too much together */
     RUNNER_STOP_CPU,     /* it went on after its limit on CPU time */
     RUNNER_STOP_ASLEEP,  /* it kept waking, but slept nearly all the time */
+    RUNNER_STOP_LARGE,   /* it was killed, and had over runner_large_bytes() */
 };
 
 /* In the parent, after the child's end, on a copy of the verdict that was

@@ -220,13 +220,19 @@ void watchdog_look(const struct runner_options *options, struct slot *slot,
 void watchdog_ended(const struct runner_options *options, struct slot *slot,
                     const struct rusage *used)
 {
+    if (slot->stop != RUNNER_STOP_NONE || !WIFSIGNALED(slot->wait_status) ||
+        WTERMSIG(slot->wait_status) != SIGKILL) {
+        return;
+    }
+
     int64_t used_us =
         (used->ru_utime.tv_sec + used->ru_stime.tv_sec) * INT64_C(1000000) +
         used->ru_utime.tv_usec + used->ru_stime.tv_usec;
-    if (slot->stop == RUNNER_STOP_NONE && WIFSIGNALED(slot->wait_status) &&
-        WTERMSIG(slot->wait_status) == SIGKILL &&
-        used_us / 1000000 >= runner_cpu_s(options)) {
+    uint64_t peak_bytes = (uint64_t)used->ru_maxrss * 1024;
+    if (used_us / 1000000 >= runner_cpu_s(options)) {
         slot->stop = RUNNER_STOP_CPU;
+    } else if (peak_bytes > runner_large_bytes(options)) {
+        slot->stop = RUNNER_STOP_LARGE;
     }
 }
 

@@ -19,7 +19,8 @@ void watchdog_look(const struct runner_options *options, struct slot *slot,
                    pid_t launcher, int64_t now);
 
 /* The child has ended. If the system has killed it at the hard limit on CPU
- * time, before the next look, note that in slot->stop. */
+ * time, before the next look, or after it had grown large, note that in
+ * slot->stop. */
 void watchdog_ended(const struct runner_options *options, struct slot *slot,
                     const struct rusage *used);
 

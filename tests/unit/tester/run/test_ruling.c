@@ -80,6 +80,7 @@ static const struct {
     {RUNNER_STOP_BLOCKED, VERDICT_NOT_JUDGED, "5 s in which it used no CPU"},
     {RUNNER_STOP_ASLEEP, VERDICT_NOT_JUDGED, "20 s of real time"},
     {RUNNER_STOP_CPU, VERDICT_NOT_JUDGED, "5 s of CPU time"},
+    {RUNNER_STOP_LARGE, VERDICT_NOT_JUDGED, "more than 512 MiB"},
 };
 
 START_TEST(a_run_that_the_runner_has_stopped_never_passes)
@@ -119,6 +120,28 @@ START_TEST(a_kill_after_the_limit_of_cpu_time_is_put_down_to_that_limit)
                           .ru_stime = kills[_i].system};
     watchdog_ended(&(struct runner_options){.limit_s = 5}, &slot, &used);
     ck_assert_int_eq(slot.stop, kills[_i].after);
+}
+END_TEST
+
+enum { HALF_THE_LIMIT_KIB = 512 << 10 };
+
+static const struct {
+    int wait_status;
+    long peak_kib;
+    enum runner_stop stop;
+} peaks[] = {
+    {KILLED(SIGKILL), HALF_THE_LIMIT_KIB + 1, RUNNER_STOP_LARGE},
+    {KILLED(SIGKILL), HALF_THE_LIMIT_KIB, RUNNER_STOP_NONE},
+    {KILLED(SIGSEGV), HALF_THE_LIMIT_KIB + 1, RUNNER_STOP_NONE},
+    {EXITED(0), HALF_THE_LIMIT_KIB + 1, RUNNER_STOP_NONE},
+};
+
+START_TEST(the_kill_of_a_large_run_is_not_put_down_to_the_machine)
+{
+    struct slot slot = {.wait_status = peaks[_i].wait_status};
+    struct rusage used = {.ru_maxrss = peaks[_i].peak_kib};
+    watchdog_ended(&(struct runner_options){.limit_s = 5}, &slot, &used);
+    ck_assert_int_eq(slot.stop, peaks[_i].stop);
 }
 END_TEST
 
@@ -287,6 +310,8 @@ SUITE(tester_ruling)
     add_table_test(ends,
                    a_kill_after_the_limit_of_cpu_time_is_put_down_to_that_limit,
                    kills);
+    add_table_test(ends, the_kill_of_a_large_run_is_not_put_down_to_the_machine,
+                   peaks);
     add_table_test(ends,
                    a_repetition_that_a_limit_has_ended_proves_no_difference,
                    repetitions);

@@ -73,6 +73,8 @@ echo name,points,reason >style.csv
 rm bo.csv
 shows 0 '^bo.csv is gone, but its rows still apply; .* 2C/' batch --again 2C --corrections style.csv
 holds "Ada's row is withdrawn" is_true_of_list 'map(.score) == [30, 29]' 2C/reports/{ada,bo}/report.json
+holds "Bo's feedback says why its rows do not add up" grep "do not include the staff's changes" 2C/reports/bo/student/feedback.txt
+expect 1 '^0$' grep -c "the staff's changes" 2C/reports/ada/student/feedback.txt
 
 printf '%s\n' name,Lab ada, bo, >book.csv
 printf '%s\n' name,score,reason 'bo,5,by mail' >mail.csv

@@ -129,7 +129,7 @@ all=$(if [ -n "${DESIGNS-}" ]; then cat "$DESIGNS"; else table; fi)
 rows=$(awk -v pattern="$pattern" '$1 ~ pattern' <<<"$all")
 [ -n "$rows" ] || { echo "no design matches '$pattern'" >&2 && exit 2; }
 mapfile -t inputs < <(grep -oE '[^ ]+\.(c|cpp|so|patch)\b' <<<"$all" | sort -u)
-sum=$(cat - build/plain/{raftlab,raftlab-*,*.so} "${inputs[@]}" tests/{stages,zoo/actor}/*.h "$0" <<<"${ARGS-} $all" | cksum)
+sum=$(cat - build/plain/{raftlab,raftlab-*,*.so} "${inputs[@]}" {course/stages,tests/zoo/actor}/*.h "$0" <<<"${ARGS-} $all" | cksum)
 export folder=${DESIGNS_OUT:-build/designs}/${sum% *} XDG_STATE_HOME=$PWD/build/state
 export -f build grade
 

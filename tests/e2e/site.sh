@@ -45,6 +45,15 @@ done < <(sed -n 's/^| `\([^`]*\)` |.*/\1/p' "$scratch/problems")
 counted 'messages under Troubleshooting' $rows \
     $(($(grep -c '^|' "$scratch/problems") - 2 * $(grep -c '^| *-' "$scratch/problems")))
 
+# The site's Markdown ends a list at a block that is indented by less than four spaces.
+# shellcheck disable=SC2016 # likewise
+find ./*.md docs course examples raftcore tester -name '*.md' -exec awk '
+    FNR == 1 { fenced = 0; last = "" }
+    !fenced && /^  ? ?[^ ]/ && (last == "" || /^ *(-|[0-9]+\.) /) { print FILENAME ":" FNR }
+    /^ *(```|~~~)/ { fenced = !fenced }
+    { last = $0 }' {} + >"$out"
+fact 'each block in a list is indented by four spaces' $(($(wc -l <"$out") != 0))
+
 thorough || facts_exit
 
 site=$PWD/build/site
@@ -58,6 +67,8 @@ holds 'the reference has a function of a header' grep -q 'id="raft_make"' "$site
 holds 'and the headers for C++' grep -q 'RAFT' "$site/raftapi/raftapi.hpp.html"
 ! grep -rlE --include='*.html' "<(script|link|img|iframe) [^>]*=\"https?:|$PWD" "$site" >"$out"
 fact 'no page loads from the network, or names the checkout' $?
+find "$site" -name '*.html' -exec perl -0ne 's/<pre.*?<\/pre>//gs; print "$ARGV\n" if /^(-|\d\.) [A-Z]/m' {} + >"$out"
+fact 'no item of a list has run into a paragraph' $(($(wc -l <"$out") != 0))
 ! find "$site" -name '*.c.html' | grep -v "^$site/examples/" >"$out"
 fact 'the only sources are examples' $?
 facts_end

@@ -5,7 +5,7 @@
 
 /* Must be higher than that of the last release as soon as any seed produces a
  * different run than it did there. */
-#define RAFTLAB_VERSION "0.10"
+#define RAFTLAB_VERSION "0.11"
 
 /* The version to assume for a stored file that names none. */
 #define RAFTLAB_FIRST_VERSION "0.1"

@@ -12,6 +12,7 @@ env:
 jobs:
   hunt:
     runs-on: ubuntu-latest
+    container: debian:forky-slim # it has GCC 16, which building raftlab needs
     steps:
       # Given empty values, actions/checkout would take your own repository, or the
       # newest raftlab.
@@ -19,6 +20,7 @@ jobs:
         run: |
           : "${RAFTLAB_REPOSITORY:?set it in this workflow file to a copy of raftlab, as owner/name}"
           : "${RAFTLAB_REF:?set it in this workflow file to a release of raftlab}"
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates g++ gcc git libc6-dev make
       - uses: actions/checkout@v7
       - uses: actions/checkout@v7
         with:

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # group: smoke
-# covers: examples/hostkit/workflow.yml examples/hostkit/Makefile
+# covers: examples/hostkit/workflow.yml examples/hostkit/Makefile course/new-protocol/workflow.yml
+# covers: tools/kit/is_current.sh tools/kit/systems.sh
 #
-# Checks those parts of the workflow for library authors that need no GitHub runner.
+# Checks those parts of the workflows for users that need no GitHub runner.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -28,4 +29,18 @@ has_no '\{\{.*(vars|secrets)\.'
 
 junit=$(sed -nE 's/.* --junit ([^ ]+).*/\1/p' examples/hostkit/Makefile)
 expect 0 "/$junit\$" block path
+
+# The runners' own gcc is too old, so each job needs an image whose gcc the build accepts.
+. tools/kit/systems.sh
+for file in $workflow course/new-protocol/workflow.yml; do
+    gcc=$(compiler_in "$(sed -nE 's/^    container: ([^ ]+).*/\1/p' "$file")")
+    holds "$file runs where gcc can build raftlab" \
+        tools/kit/is_current.sh cc -U__clang_major__ -U__GNUC__ "-D__GNUC__=0${gcc:+ + ${gcc#gcc }}"
+
+    # Without git, actions/checkout downloads an archive.
+    sed '/uses: actions.checkout/q' "$file" >"$out"
+    for package in gcc git make; do
+        has "run: apt-get update && apt-get install -y .* $package( |\$)"
+    done
+done
 facts_end

@@ -1,12 +1,14 @@
 #!/usr/bin/python3
 """Opens the site as files in Chromium. Usage: tests/e2e/site.py FOLDER"""
+import re
 import sys
 from pathlib import Path
 
 from selenium.webdriver.common.keys import Keys
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tools"))
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tools"))
 from playground import Browser  # noqa: E402
 
 FIRST_HITS = {"heartbeat": "labs/raft/index.html", "key/value lab": "labs/kvraft/index.html", "macOS": "install.html",
@@ -17,6 +19,14 @@ FIRST_HITS = {"heartbeat": "labs/raft/index.html", "key/value lab": "labs/kvraft
 DAMAGE = {"split-vote": "no leader without a majority", "stale-candidate": "leader completeness",
           "figure-8": "no committed command is lost", "saved-vote": "two leaders", "snapshot": "snapshot content"}
 TABS = ["Home", "Grade a lab", "Teach Raft", "Reproduce a partition bug", "More topics", "Reference", "Maintain"]
+
+
+def titles_found(page, query):
+    page.find("#search input").clear()
+    page.find("#search input").send_keys(query)
+    return page.script("return [...document.querySelectorAll('#search a')].map(link => link.textContent)")
+
+
 site = Path(sys.argv[1]).resolve()
 with Browser(site) as page:
     page.driver.get((site / "index.html").as_uri())
@@ -37,6 +47,14 @@ with Browser(site) as page:
         assert found and found.endswith(first), (query, found)
     assert page.text(".md-tabs__item").split("\n") == TABS
     print(f"{len(FIRST_HITS)} searches find their pages")
+
+    commands = re.findall(r"(?m)^## ([a-z]+)$", (ROOT / "docs/commands.md").read_text())
+    assert "why" in commands
+    for command in commands:
+        assert any(re.search(rf"\b{command}", title, re.I) for title in titles_found(page, command)), command
+    for query in "why", "raftlab why", "make why":
+        assert any(re.search(r"\bwhy\b", title, re.I) for title in titles_found(page, query)[:3]), query
+    print("a search finds each command")
 
     page.click(".md-header .md-logo")
     page.until(lambda: "grading" not in page.driver.current_url)

@@ -2,16 +2,28 @@
 // server from version 9 on, and cannot rank pages before version 8.3.
 /* global lunr, SECTIONS */
 {
-    const HITS = 8, box = document.getElementById('search'), [input, list] = box.children;
+    const HITS = 8, box = document.getElementById('search');
+    const input = box.querySelector('input'), list = /** @type {HTMLElement} */ (box.lastElementChild);
+    /** @type {lunr.Index} */
     let index;
+
+    // lunr ignores common words, but "why" is also a command.
+    let addresses;
+    const isCommand = word => addresses.has(`docs/commands.html#${word}`);
+    const withoutStopWord = token => lunr.stopWordFilter(token) ?? (isCommand(String(token)) ? token : undefined);
+
+    const pageOf = section => `${section.page} ${section.address.split('.html')[0]}`;
 
     const buildIndex = () => {
         // "C++" and "raft_start" are words, and "key/value" is two.
         lunr.tokenizer.separator = /[^\p{L}\d_+]/u;
+        addresses = new Set(SECTIONS.map(({address}) => address));
+        lunr.Pipeline.registerFunction(withoutStopWord, 'withoutStopWord');
         index = lunr(builder => {
-            builder.pipeline.remove(lunr.trimmer);
+            builder.pipeline.reset();
+            builder.pipeline.add(withoutStopWord, lunr.stemmer);
             builder.field('heading', {boost: 6});
-            builder.field('page', {boost: 2, extractor: ({page, address}) => `${page} ${address.split('.html')[0]}`});
+            builder.field('page', {boost: 2, extractor: pageOf});
             builder.field('text');
             SECTIONS.forEach((section, id) => builder.add({...section, id}, {boost: section.weight}));
         });
@@ -21,8 +33,8 @@
     // a word such as "what" shows that this is a sentence, which also has words that do not matter.
     const sectionsFor = words => {
         const {presence, wildcard} = lunr.Query;
-        const all = words.every(lunr.stopWordFilter) ? index.query(query => query.term(words, {presence: presence.REQUIRED})) : [];
-        const any = index.query(query => query.term(words)
+        const all = words.every(withoutStopWord) ? index.query(query => query.term(words, {presence: presence.REQUIRED})) : [];
+        const any = index.query(query => query.term(words, {})
             .term(words.at(-1), {wildcard: wildcard.TRAILING, usePipeline: false, boost: 0.01}));
         return [...new Map([...all, ...any].map(hit => [hit.ref, hit])).values()].slice(0, HITS);
     };

@@ -14,6 +14,7 @@ function entryOf({run, state, server, at}, name) {
 
 const not = truth => truth === undefined ? undefined : !truth;
 
+/** @param {(entry: any) => boolean} test */
 function hasEntry(moment, name, test = () => true) {
     const entry = entryOf(moment, name);
     return entry === undefined ? undefined : !!entry && test(entry);

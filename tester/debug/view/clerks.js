@@ -1,5 +1,5 @@
 // clerks.js - the clerks of a key/value service: their controls, and the history of their calls.
-/* global abridged, capitalized, hostName, session, html, update, byId, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps, isPicture */
+/* global abridged, capitalized, hostName, session, html, update, byId, selectById, stepAt, hasEnded, stepButton, unusedCommand, whyNoSteps, isPicture */
 /* exported showClerks, callsAt, confinedClerks */
 
 const CALLS_SHOWN = 6;
@@ -52,7 +52,7 @@ function wrongCallText(run, call) {
 
 function clerkButtons(clerk, calls) {
     const isFree = !whyNoSteps() && !calls.some(call => call.clerk === clerk && call.returned === Infinity);
-    const reach = byId('clerkReach').value, step = {clerk, key: byId('clerkKey').value, ...reach && {with: [+reach]}};
+    const reach = selectById('clerkReach').value, step = {clerk, key: selectById('clerkKey').value, ...reach && {with: [+reach]}};
     return html('span', {class: 'joined live'},
         stepButton(`put ${clerk}`, 'Put', 'Write a new value', isFree && [{do: 'begin_put', ...step, command: unusedCommand()}]),
         stepButton(`append ${clerk}`, 'Append', 'Add to the value', isFree && [{do: 'begin_append', ...step, command: unusedCommand()}]),

@@ -83,7 +83,7 @@ function switchRule(isRemoved) {
 function linkNow() {
     const {position, asks, isRemoved} = session;
     if (!isWholeStory() || data.isSaved) return location.pathname + location.search;
-    return `#${storyNow().name}/${position + asks}${asks ? '/question' : isRemoved ? '/without-rule' : ''}`;
+    return `#${storyNow().name}/${position + Number(asks)}${asks ? '/question' : isRemoved ? '/without-rule' : ''}`;
 }
 
 // undefined: the link names no story.
@@ -93,5 +93,5 @@ function stopOfLink(link) {
     if (!story || !/^\d+$/.test(step)) return story && {story};
 
     const number = Math.min(+step, story.lessons.length), asks = kind === 'question' && !!story.lessons[number - 1]?.ask;
-    return {story, position: number - asks, asks, isRemoved: kind === 'without-rule' && !!story.without};
+    return {story, position: number - Number(asks), asks, isRemoved: kind === 'without-rule' && !!story.without};
 }

@@ -1,5 +1,5 @@
 // menu.js - what the page opens: at its start, from the menu, and from a link.
-/* global STORIES, data, isPicture, session, display, playback, controls, html, put, byId, utf8, inTurn, watchEdits, openScenario,
+/* global STORIES, data, isPicture, session, display, playback, controls, html, put, byId, selectById, utf8, inTurn, watchEdits, openScenario,
           openTab, openStop, stopOfLink, storyNow, isWholeStory, togglePlaying */
 /* exported openChoice, showMenu, startPage */
 
@@ -10,7 +10,7 @@ const newCluster = servers =>
 const newService = () => ({...newCluster(3), clerks: 2});
 
 // By their names in the menu.
-const FRESH = new Map([...SIZES.map(size => [`Cluster of ${size} servers`, newCluster(size)]), ['Key/value service', newService()]]);
+const FRESH = new Map(SIZES.map(size => [`Cluster of ${size} servers`, newCluster(size)])).set('Key/value service', newService());
 
 function openChoice(scenario, position, how) {
     Object.assign(playback, {playing: false, moving: false});
@@ -22,11 +22,11 @@ function openChoice(scenario, position, how) {
 
 // The menu holds a story for as long as its steps are unchanged, so that choosing it again restores them.
 function showMenu() {
-    const {scenario: {title, servers, clerks, steps}} = session, menu = byId('stories');
+    const {scenario: {title, servers, clerks, steps}} = session, menu = selectById('stories');
     if (menu.hidden) return;
     const name = storyNow()?.title ??
         (title !== newCluster().title ? 'Your scenario' : clerks ? 'Key/value service' : `Cluster of ${servers} servers`);
-    menu.firstChild.text = name;
+    menu.options[0].text = name;
     menu.value = isWholeStory() || !steps.length ? name : '';
 }
 
@@ -41,11 +41,11 @@ function startMenu() {
     let isByArrow = false;
     byId('stories').onkeydown = ({key}) => isByArrow = key.startsWith('Arrow');
     byId('stories').onpointerdown = () => isByArrow = false;
-    byId('stories').onchange = ({target}) => {
-        const story = STORIES.find(({title}) => title === target.value);
+    byId('stories').onchange = () => {
+        const menu = selectById('stories'), story = STORIES.find(({title}) => title === menu.value);
         if (story) openStop({story}, true);
-        else openChoice(FRESH.get(target.value), 0, {isNew: true});
-        if (!isByArrow) target.blur();
+        else openChoice(FRESH.get(menu.value), 0, {isNew: true});
+        if (!isByArrow) menu.blur();
     };
 }
 

@@ -9,8 +9,9 @@ const ROW_STEP = 0, ROW_MESSAGE = 6, ROW_GROUP = 11, ROW_HELD = 13, ROW_STEP_END
 // Element n says how things were after n steps: the number of rows, the time, the
 // held messages, and why the step was refused. A step that the run did not survive has
 // no element. The array's `begun` is the last step that was started.
+/** @typedef {{rows: number, at: number, held: any[], refused?: string}[] & {begun?: number}} StepEnds */
 function stepEnds(run) {
-    const items = new Map(run.items), ends = [];
+    const items = new Map(run.items), ends = /** @type {StepEnds} */ ([]);
     const text = item => utf8(items.get(item));
     let at = 0, held = [];
     ends.begun = 0;

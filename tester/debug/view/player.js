@@ -185,7 +185,7 @@ function goTo(choose, rolls) {
 function addSteps(added) {
     const before = stepsSoFar(), {playing} = playback;
     const steps = [...before, ...added.map(step => ({...step, may_refuse: true}))], goal = steps.length;
-    if (goal + playing > STEPS_MOST) return announce(`A scenario has at most ${STEPS_MOST} steps.`);
+    if (goal + Number(playing) > STEPS_MOST) return announce(`A scenario has at most ${STEPS_MOST} steps.`);
     forgetTimers(before.length, before.at(-1)?.ms);
     changeSteps(playing ? [...steps, newRun()] : steps,
                 {goal, now: Infinity, ahead: playing, clickedAt: before.length, asks: false, guess: null}, {tried: goal});

@@ -47,6 +47,7 @@ function flowOf(run, digits, from, to) {
     return {state: 'partly', words: parts.map(([is, kind]) => `${is} for ${kind}`).join(' and ')};
 }
 
+/** @returns {[number, number][]} */
 function pairsOf(run) {
     const servers = [...Array(run.servers).keys()];
     return servers.flatMap(a => servers.slice(a + 1).map(b => [a, b]));

@@ -14,6 +14,7 @@ const session = {
     event: null,    // the one that is shown, since several may share a time
     ahead: false,   // the last step is a "run" that reaches beyond what was shown
     result: null,   // the server's last answer that had a run: turn.h
+    /** @type {StepEnds} */
     ends: [],       // of that run
     film: null,     // likewise
     studying: false,     // the user looks at the variables
@@ -109,7 +110,7 @@ function takeResult(result, steps, ends = stepEnds(result.runs[0])) {
 
 // Run these steps, and make them the session's, with the members of `change`. If step number
 // `tried` cannot be played, nothing changes. A quiet request does not hold up clicks.
-async function changeSteps(steps, change = {}, {tried, quiet} = {}) {
+async function changeSteps(steps, change = {}, {tried = undefined, quiet = false} = {}) {
     const number = ++session.requests, isChecked = data.impl && storyStep(1, {...session.scenario, steps});
     const withVariables = isChecked || wantsVariables();
     const answer = post(isChecked ? 'story' : withVariables ? 'variables' : 'run', steps)
@@ -164,7 +165,7 @@ function openRecording({result, looks}) {
 }
 
 // What described the file's own run would not be true after a change.
-function openScenario(file, position, {isNew, asks = false, isRemoved = false} = {}) {
+function openScenario(file, position, {isNew = false, asks = false, isRemoved = false} = {}) {
     const scenario = {...file, names: file.names ?? storyNow(file)?.scenario.names};
     for (const key of ['breaks', 'minimal', 'origin']) delete scenario[key];
     Object.assign(session, {scenario, position, goal: position, now: Infinity, ahead: false, asks, isRemoved, guess: null,

@@ -1,7 +1,7 @@
 // update.js - redraws without replacing the elements that stay. A button that is
 // replaced under the pointer loses its click, and a list loses its scroll position.
 /* global byId */
-/* exported update */
+/* exported update, inputById, buttonById, selectById, targetOf */
 
 function updateNode(old, fresh) {
     if (old.isEqualNode(fresh)) return;
@@ -20,6 +20,13 @@ function updateChildren(parent, children) {
     old.slice(children.length).forEach(node => node.remove());
     children.forEach((child, i) => old[i] ? updateNode(old[i], child) : parent.append(child));
 }
+
+// Like byId() of chart.js, for elements that have more properties.
+const inputById = id => /** @type {HTMLInputElement} */ (byId(id));
+const buttonById = id => /** @type {HTMLButtonElement} */ (byId(id));
+const selectById = id => /** @type {HTMLSelectElement} */ (byId(id));
+
+const targetOf = event => /** @type {HTMLElement} */ (event.target);
 
 // Like put() of chart.js.
 function update(id, ...children) {

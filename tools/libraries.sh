@@ -7,11 +7,7 @@ set -eu
 # shellcheck source=tools/probe.sh
 . "$(dirname "$0")/probe.sh"
 
-if ! eval '"$(dirname "$0")/kit/is_current.sh"' "$CC"; then
-    echo "Building raftlab needs GCC 16 or clang 22, but '$CC' is neither of them, nor newer." >&2
-    echo 'Install one of them and name it, as in: make CC=gcc-16' >&2
-    exit 2
-fi
+eval '"$(dirname "$0")/kit/needs_compiler.sh"' "$CC"
 
 # update <file> <text>: keeps the file's time stamp if the text is unchanged.
 update() {

@@ -49,7 +49,12 @@ END
 deb() {
     local root=$scratch/debian/$name architecture libraries staff=', jq, zip'
     local maintainer="${DEBFULLNAME:-unspecified}${DEBEMAIL:+ <$DEBEMAIL>}"
-    [ "$name" = raftlab ] || staff=
+    local compilers='Solutions compile with gcc 11 or later, and those in C23 with gcc 13 or later.'
+    if [ "$name" = raftlab ]; then
+        compilers+=$'\n Writing a handout or an autograder needs GCC 16 or clang 22.'
+    else
+        staff=
+    fi
     architecture=$(dpkg --print-architecture)
     PREFIX=/usr DESTDIR=$root tools/install.sh install >/dev/null
     rm "$root/usr/lib/raftlab/installed.sha256" # dpkg keeps its own record
@@ -76,6 +81,8 @@ Priority: optional
 Description: deterministic tester for distributed systems labs in C
  raftlab runs a cluster of Raft or key/value servers in one process, in virtual
  time and from one seed, and grades them.
+ .
+ $compilers
 END
     (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)
     file=${name}_${version}_$architecture.deb

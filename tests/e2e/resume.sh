@@ -11,7 +11,7 @@ unset MAKEFLAGS MAKELEVEL STAGES STAGE_GOALS CI EXHAUSTIVE
 export RAFTLAB_TESTDATA=$scratch/data PATH=$scratch/bin:$PATH scratch
 
 mkdir -p "$scratch"/{bin,data,tree/{lib,tests/{e2e,support}}} &&
-    cp --parents -t "$scratch/tree" tools/{mk/checks.mk,{stages,log_faults,resume,declared,check_release}.sh} &&
+    cp --parents -t "$scratch/tree" tools/{mk/checks.mk,kit/is_current.sh,{stages,log_faults,resume,declared,check_release}.sh} &&
     grep '^quoted =' Makefile >"$scratch/tree/Makefile" && cd "$scratch/tree" || exit 2
 touch lib/a.c tests/targets.txt "$scratch/data/history"
 cat >>Makefile <<'M'

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Asks pkg-config and the compiler which libraries are present. Sourced by
 # tools/deps.sh and tools/libraries.sh.
-: "${CC:=gcc}" "${CLANG:=clang-22}" "${CLANG_FORMAT:=clang-format}"
+: "${CC:=gcc}" "${CLANG:=clang-22}" "${CLANG_FORMAT:=clang-format-22}"
 : "${PKG_CONFIG:=pkg-config}" "${CPPFLAGS:=}" "${CFLAGS:=}" "${LDFLAGS:=}"
 
 # compiler <argument...>: reads C from standard input. The variables may contain

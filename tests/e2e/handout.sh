@@ -98,8 +98,8 @@ expect 0 '^ok +headers' student . doctor
 expect 0 '^  why ' "$kit/raftlab/raftlab" help
 ! grep -qE '^  (batch|appeal|similar|sweep) ' "$out"
 fact "the help leaves out the staff's commands" $?
-! needs clangd ||
-    expect 0 'completed, 0 errors' clangd --check="$kit/lock/lock.c" --check-lines=1
+! needs clangd-22 ||
+    expect 0 'completed, 0 errors' clangd-22 --check="$kit/lock/lock.c" --check-lines=1
 holds 'a test comes with all of its headers' cc -fsyntax-only -w -D_GNU_SOURCE -I"$kit/raftlab" "$kit/raftlab/tester/labs/lock.c"
 
 KIT=$kit THOROUGH='' tally tests/e2e/stages.sh lock

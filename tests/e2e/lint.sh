@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # group: smoke
 # covers: tools/lint
-# thorough-needs: deps-format deps-lint
+# needs: deps-format
+# thorough-needs: deps-lint
 #
 # tools/lint/lint.sh finds what it is there for: plants one violation of each rule
 # and looks for its report; then the same files without them are clean.
@@ -164,17 +165,14 @@ int x; "
 plant base/x.c 'blanks: tab' "$head
 int	x;"
 plant base/x.c 'head: the first line' 'int x;'
-if needs clang-format-14; then
-    plant base/x.c 'base/x.c: format' "$head
+plant base/x.c 'base/x.c: format' "$head
 int  x;"
-fi
-# Another version cannot check the formatting, and the stage must say so.
-mkdir "$scratch/bin"
-printf '#!/bin/sh\necho clang-format version 19.1.7\n' >"$scratch/bin/clang-format"
-chmod +x "$scratch/bin/clang-format"
-tree base/x.c "$head"
-expect 0 '^skipped in style: formatting' env PATH="$scratch/bin:$PATH" STAGES="$scratch" CI= \
-    tools/stages.sh run --uncounted style "$lint" "$scratch/tree"
+# Another version cannot check the formatting, which is a failure and no skip.
+printf '#!/bin/sh\necho clang-format version 19.1.7\n' >"$scratch/clang-format"
+chmod +x "$scratch/clang-format"
+for formatter in "$scratch"/{clang-format,absent}; do
+    CLANG_FORMAT=$formatter plant base/x.c 'is missing or not version 22' "$head"
+done
 if needs shellcheck; then
     plant tools/x.sh 'SC2086' "#!/bin/sh
 echo \$1"
@@ -290,6 +288,7 @@ By §6.'
 
 # With --changed: only files that differ from the commit.
 tree=$scratch/changed
+export NEW_SINCE=HEAD
 commit=(-c user.name=x -c user.email=x commit -q -m x)
 mkdir -p "$tree/base" && cp -r tools .clang-format "$tree"
 for file in committed edited; do
@@ -303,36 +302,47 @@ said=$("$tree/tools/lint/lint.sh" --changed 2>&1)
 [ $? = 1 ] && [[ $said == *base/edited.c:2:*base/new.c:2:* ]] &&
     [[ $said != *committed* ]]
 fact "--changed checks only changed files" $? "$said"
+[[ $said == *'base/new.c: format'* && $said != *'base/edited.c: format'* ]]
+fact "only a new file must be formatted" $? "$said"
+expect 1 'cannot tell which files are new' env NEW_SINCE=absent "$tree/tools/lint/lint.sh" --changed
 
 # The usual linters see new files, but neither old nor moved ones.
-if needs eslint; then
+if needs eslint && needs npm; then
+    echo /build >"$tree/.gitignore"
     echo 'let unused;' >"$tree/old.js"
     git -C "$tree" add -A && git -C "$tree" "${commit[@]}" && git -C "$tree" mv old.js moved.js
-    holds "a moved file is not new" env -C "$tree" tools/lint/lint_new.sh HEAD
+    holds "a moved file is not new" env -C "$tree" tools/lint/lint_new.sh
     git -C "$tree" "${commit[@]}" && echo 'const rewritten = 1;' >"$tree/moved.js"
-    holds "nor is one that was moved and then rewritten" env -C "$tree" tools/lint/lint_new.sh HEAD~
+    holds "nor is one that was moved and then rewritten" env -C "$tree" NEW_SINCE=HEAD~ tools/lint/lint_new.sh
     echo 'missing();' >"$tree/new.js"
-    expect 1 "'missing' is not defined" env -C "$tree" tools/lint/lint_new.sh HEAD
+    expect 1 "'missing' is not defined" env -C "$tree" tools/lint/lint_new.sh
     echo 'document.title = "new";' >"$tree/new.js"
-    holds "a clean new file passes" env -C "$tree" tools/lint/lint_new.sh HEAD
+    holds "a clean new file passes" env -C "$tree" tools/lint/lint_new.sh
+
+    echo 'const count = 1; count.trim();' >"$tree/moved.js"
+    holds "an older script's types are not checked" env -C "$tree" tools/lint/lint_new.sh
+    printf '/* global count */\ncount.trim();\n' >"$tree/new.js"
+    expect 1 "^new.js.2,7.: .*'trim' does not exist" env -C "$tree" tools/lint/lint_new.sh
+    has_no moved.js
+    rm "$tree/new.js"
 fi
 
 # clang-tidy's success is remembered, but not once a header has changed.
 if thorough && needs clang-tidy-22; then
     cp .clang-tidy "$tree" && echo '#define PARTS 2' >"$tree/parts.h"
     printf '#include "parts.h"\nint part(int all) { int parts = PARTS; return all / parts; }\n' >"$tree/part.c"
-    holds 'a clean source passes' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    holds 'a clean source passes' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh
     echo '#define PARTS 0' >"$tree/parts.h"
-    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
-    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh
+    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh
 
     echo 'Checks: -*,bugprone-branch-clone' >"$tree/.clang-tidy"
-    holds 'it passes with other checks' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    holds 'it passes with other checks' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh
     cp .clang-tidy "$tree"
-    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    expect 1 'Division by zero' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh
 
     rm "$tree/part.c" && echo 'def untyped(x): return x' | tee "$tree/one.py" >"$tree/base/two.py"
-    expect 1 '^one.py:1: .*no-untyped-def' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh HEAD
+    expect 1 '^one.py:1: .*no-untyped-def' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh
     has '^base/two.py:1: .*no-untyped-def'
 fi
 remembered() { echo "$1" | XDG_CACHE_HOME=$scratch/cache tools/lint/remember.sh "${@:2}"; }

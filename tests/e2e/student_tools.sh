@@ -109,7 +109,7 @@ END
     has "^fail, hash $hash\$"
 fi
 shows 2 'needs a compiled plug-in' debug --no-gdb --impl raft.c
-! needs clangd || expect 0 'completed, 0 errors' clangd --check=raft.c --check-lines=1
+! needs clangd-22 || expect 0 'completed, 0 errors' clangd-22 --check=raft.c --check-lines=1
 
 # ---- The summary ----
 

@@ -63,7 +63,11 @@ copy=$scratch/checkout
 copy_checkout "$copy" docs tester tests tools .clang-format .gitignore &&
     cp -a --parents -t "$copy" raftlab build/{race-flags,plain/{*.so,zoo/*.so,raftlab-*,mutants/{right,field}/*.so}} &&
     cd "$copy" || exit 2
-git init -q && git add . && git -c user.name=a -c user.email=a@localhost commit -qm a || exit 2
+# Of all files, only the source is new.
+source=tester/cluster/episode/episode.c old=tester/old.h
+commit() { git add "$@" && git -c user.name=a -c user.email=a@localhost commit -qm a; }
+echo 'int  old;' >$old && git init -q && commit . ":!$source" && commit $source || exit 2
+export NEW_SINCE=HEAD~
 make=(make -s -o deps)
 expect 0 '^Nothing has changed' "${make[@]}" check-changed
 mkdir -p build/benches/old && echo 'no rule' >build/benches/old/object.d
@@ -72,11 +76,11 @@ holds 'make compile_commands.json' "${make[@]}" compile_commands.json
 json_has compile_commands.json 'any(.file | endswith("sim/sim.c"))'
 
 # This edit is badly formatted, and cuts each episode short.
-source=tester/cluster/episode/episode.c
 sed -i 's/draw_log(d, EPISODE_OPERATIONS_MAX - OPERATIONS_BASE)/draw_log(d,2)/' $source
-if needs clang-format-14 'make lint-changed and make format' 2; then
+if needs clang-format-22 'make lint-changed and make format' 2; then
     expect 2 "^$source: format" "${make[@]}" lint-changed
-    holds 'make format repairs that' "${make[@]}" -j1 format lint-changed FORMATTED=$source
+    holds 'make format repairs that' "${make[@]}" -j1 format lint-changed
+    holds 'and leaves an older file alone' grep -qx 'int  old;' $old
 fi
 expect 0 '^Recorded tests/releases/' "${make[@]}" platforms-record release-record
 expect 0 '^\+reference TestEpisodeFive 30 ' git diff

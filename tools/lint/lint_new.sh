@@ -1,25 +1,11 @@
 #!/usr/bin/env bash
-# make lint-new: runs clang-tidy, shellcheck, eslint, pyflakes and mypy on the files
-# that were added after a commit. Older files predate these checks, even if moved.
-# Usage: tools/lint/lint_new.sh COMMIT COMPILER_FLAG...
+# make lint-new: runs clang-tidy, shellcheck, eslint, tsc, pyflakes and mypy on the files
+# that new_files.sh prints.
+# Usage: tools/lint/lint_new.sh COMPILER_FLAG...
 # SHELLCHECK=no leaves the scripts to lint.sh, which checks all of them.
 set -uo pipefail
-if ! files=$(git diff --name-only --find-renames=30% -l0 --diff-filter=A "$1" -- && git ls-files -o --exclude-standard); then
-    echo "$0: needs a git checkout whose history includes $1" >&2
-    exit 2
-fi
+files=$("$(dirname "$0")/new_files.sh") || exit 2
 status=0
-
-# A file that was moved and also rewritten no longer resembles its old self, so
-# follow the moves commit by commit.
-moved=$({
-    git log --reverse --format= --name-status --find-renames=30% -l0 --diff-filter=AR "$1..HEAD"
-    git diff --name-status --find-renames=30% -l0 --diff-filter=AR HEAD
-} | awk -F '\t' '
-    $1 == "A" { is_new[$2] = 1 }
-    $1 != "A" { is_new[$3] = is_new[$2] }
-    END { for (file in is_new) if (!is_new[file]) print file }')
-files=$(grep -vxFe "$moved" <<<"$files")
 
 # check <pattern of names> <command...>: {} in the command stands for each file.
 check() {
@@ -47,7 +33,7 @@ settings=$(clang-tidy-22 --version && git ls-files -zco --exclude-standard '*.cl
 remember=$(dirname "$0")/remember.sh
 export -f tidy && export headers settings remember
 # By default the analyzer explores 225,000 states of each function, which takes seconds.
-check '\.c$' bash -c 'tidy "$@"' - {} "${@:2}" -Icourse -Icourse/new-protocol -Iexamples/vr -Ibuild/lint -Itests/data/abd/course \
+check '\.c$' bash -c 'tidy "$@"' - {} "$@" -Icourse -Icourse/new-protocol -Iexamples/vr -Ibuild/lint -Itests/data/abd/course \
     -Itests/data/recovery -Xclang -analyzer-config -Xclang max-nodes=25000
 [ "${SHELLCHECK-}" = no ] || check '\.sh$' shellcheck -x -f gcc {}
 check '\.py$' /usr/bin/python3 -m pyflakes {}
@@ -55,7 +41,11 @@ check '\.py$' /usr/bin/python3 -m pyflakes {}
 check '\.js$' env NODE_PATH=/usr/share/nodejs eslint -f unix --no-eslintrc \
     -c "$(dirname "$0")/eslint.json" {}
 
-# Tests need no annotations. mypy needs seconds to start, so it gets a whole folder at once. It
+# Tests need no annotations, in either language.
+scripts=$(sed -n '/^tests\//d; /\.js$/p' <<<"$files")
+[ -z "$scripts" ] || "$(dirname "$0")/check_types.sh" <<<"$scripts" || status=1
+
+# mypy needs seconds to start, so it gets a whole folder at once. It
 # cannot take more, because a module's name depends on the folder of the script that imports it.
 typed=$(sed -n '/^tests\//d; /\.py$/s|^|./|p' <<<"$files")
 while read -r folder; do

@@ -15,7 +15,8 @@ printf '#!/bin/sh\nexec cc -U__clang_major__ -U__GNUC__ -D__GNUC__=15 "$@"\n' >"
 # stops <command...>: apart from make's last words, it prints the message and nothing else.
 stops() {
     expect 2 'needs GCC 16 or clang 22' env CC="$old" "$@"
-    holds 'and says nothing else' diff "$scratch/message" <(grep -v '^make: ' "$out")
+    grep -v '^make: ' "$out" >"$scratch/said"
+    holds 'and says nothing else' diff "$scratch/message" "$scratch/said"
 }
 
 # A copy, because make check forgets the results of the checkout in which it runs.

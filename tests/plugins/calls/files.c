@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "tests/plugins/calls/calls.h"
@@ -14,6 +15,10 @@ int __open64_2(const char *path, int flags);
 int __openat_2(int directory, const char *path, int flags);
 int __openat64_2(int directory, const char *path, int flags);
 ssize_t __readlink_chk(const char *path, char *text, size_t size, size_t room);
+int __xstat(int version, const char *path, void *about);
+int __xstat64(int version, const char *path, void *about);
+int __lxstat(int version, const char *path, void *about);
+int __lxstat64(int version, const char *path, void *about);
 void open_by(int way, const char *path);
 
 static void open_file(int way, const char *path)
@@ -73,6 +78,42 @@ static void open_file(int way, const char *path)
     }
 }
 
+static void call_as_std_filesystem(int way, const char *path)
+{
+    struct stat about;
+    switch (way) {
+    case 37:
+        (void)!__xstat(1, path, &about);
+        break;
+    case 38:
+        (void)!__xstat64(1, path, &about);
+        break;
+    case 39:
+        (void)!__lxstat(1, path, &about);
+        break;
+    case 40:
+        (void)!__lxstat64(1, path, &about);
+        break;
+    case 41:
+        (void)!statvfs(path, &(struct statvfs){0});
+        break;
+    case 42:
+        (void)!statvfs64(path, &(struct statvfs64){0});
+        break;
+    case 43:
+        (void)!fchmodat(AT_FDCWD, path, 0600, 0);
+        break;
+    case 44:
+        (void)!unlinkat(AT_FDCWD, path, 0);
+        break;
+    case 45:
+        (void)!utimensat(AT_FDCWD, path, NULL, 0);
+        break;
+    default:
+        open_file(way, path);
+    }
+}
+
 static void call_alias(int way, const char *path)
 {
     struct stat64 about;
@@ -97,7 +138,7 @@ static void call_alias(int way, const char *path)
         (void)!tmpfile64();
         break;
     default:
-        open_file(way, path);
+        call_as_std_filesystem(way, path);
     }
 }
 

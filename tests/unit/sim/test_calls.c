@@ -165,7 +165,8 @@ static const char *const file_calls[] = {
     "lstat",   "access",   "chdir",     "mkdir",    "rmdir",    "unlink",
     "remove",  "rename",   "link",      "symlink",  "chmod",    "truncate",
     "tmpfile", "creat",    "stat",      "lstat",    "truncate", "readlink",
-    "tmpfile"};
+    "tmpfile", "stat",     "stat",      "lstat",    "lstat",    "statvfs",
+    "statvfs", "fchmodat", "unlinkat",  "utimensat"};
 enum { FILE_CALLS = sizeof(file_calls) / sizeof(file_calls[0]) };
 
 static void run_open(struct job *job)

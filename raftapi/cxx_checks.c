@@ -21,6 +21,10 @@ static const struct {
     {"std::vector<", "empty()", "took an element from an empty vector"},
     {NULL, "empty()", "took an element from an empty container"},
     {NULL, "_M_is_engaged()", "used the value of an empty optional"},
+    {"std::expected<", "!_M_has_value",
+     "used the error of an expected that holds a value"},
+    {"std::expected<", "_M_has_value",
+     "used the value of an expected that holds an error"},
     {NULL, "get() != ", "followed a null smart pointer"},
 };
 

@@ -21,13 +21,17 @@ static bool has_one_of(const char *symbol, const char *const *parts)
     return symbol && *parts;
 }
 
-/* Threads share an exception and its text by counting references. Whoever drops
- * the last one destroys it, after all the others. */
-static bool destroys_exception(void)
+/* Threads share an exception, its text or a locale by counting references.
+ * Whoever drops the last one destroys it, after all the others. */
+static bool destroys_counted(void)
 {
-    static const char *const destroyers[] = {
-        "__cxa_end_catch",    "_Unwind_DeleteException", "13exception_ptr",
-        "St13runtime_errorD", "St11logic_errorD",        NULL};
+    static const char *const destroyers[] = {"__cxa_end_catch",
+                                             "_Unwind_DeleteException",
+                                             "13exception_ptr",
+                                             "St13runtime_errorD",
+                                             "St11logic_errorD",
+                                             "St6locale5_ImplD",
+                                             NULL};
     struct sim_stack stack;
     backtrace_take(sched.current, &stack);
     for (uint32_t i = 0; i < stack.frame_count; i++) {
@@ -90,9 +94,22 @@ bool race_unlocks_bit(const volatile void *at)
     return unlocks;
 }
 
-bool race_is_of_library(uintptr_t address)
+bool race_is_of_library(uintptr_t address, uint64_t earlier)
 {
-    return sched.current->node->is_cxx &&
-           (race_me()->is_leaving || is_shared_object(address) ||
-            destroys_exception());
+    struct race_thread *me = race_me();
+    if (!sched.current->node->is_cxx) {
+        return false;
+    }
+    if (me->is_leaving || is_shared_object(address)) {
+        return true;
+    }
+    if (!destroys_counted()) {
+        return false;
+    }
+
+    /* Keep that order. A destructor may free its last block by a tail call, and
+     * is then no longer on the stack. */
+    race_clock_reach(&me->clock, RACE_SLOT(earlier) + 1);
+    me->clock.at[RACE_SLOT(earlier)] = RACE_TIME(earlier);
+    return true;
 }

@@ -6,9 +6,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The current thread's access to this address conflicts with an earlier one.
- * Is that no race, for a reason that the detector cannot see? It is slow. */
-bool race_is_of_library(uintptr_t address);
+/* The current thread's access to this address conflicts with an earlier one,
+ * given as a RACE_WORD. Is that no race, for a reason that the detector cannot
+ * see? It is slow. */
+bool race_is_of_library(uintptr_t address, uint64_t earlier);
 
 /* libstdc++'s atomic<shared_ptr> locks by a compare-exchange that sets the low
  * bit of a pointer, and unlocks with relaxed order, which looks like a race. So

@@ -34,8 +34,8 @@ SOURCES = {
                  "lib/hosts/saved_log.c", "lib/hosts/lab_*.c",
                  "build/gen/raftcore/*.c"],
 }
-HEADERS = ["base", "labrpc", "persister", "raftapi", "raftapi/cxx", "raftcore", "hosts",
-           "tests/mutants"]
+HEADERS = ["base", "labrpc", "persister", "raftapi", "raftapi/cxx", "raftapi/cxx/bits", "raftcore",
+           "hosts", "tests/mutants"]
 
 
 class Design(NamedTuple):

@@ -17,7 +17,7 @@ $(actor_so): build/plain/zoo/%.so: $(ZOO_TABLE) $(wildcard tests/zoo/actor/*) \
 
 cxx_so := $(call zoo_of,objects)
 $(cxx_so): tests/zoo/objects/raft.cpp tester/run/cage/plugin_flags.c \
-           $(wildcard raftapi/*.h* raftapi/cxx/*) | build/plain/raftlab
+           $(wildcard raftapi/*.h* raftapi/cxx/* raftapi/cxx/bits/*) | build/plain/raftlab
 	@mkdir -p $(@D)
 	$(LINKING)
 	$(Q)$(CXX) $$(CXX=$(lastword $(CXX)) build/plain/raftlab flags --c++) $(STRICT) -o $@ $<

@@ -90,6 +90,7 @@ static bool is_library(Dwarf_Die *unit, const char *path)
     const char *directory =
         dwarf_formstring(dwarf_attr(unit, DW_AT_comp_dir, &attribute));
     if (!path || is_system_header(path) || strstr(path, "/libstdc++-v3/") ||
+        strstr(path, "raftapi/cxx/bits/") ||
         (directory && strstr(directory, "/libstdc++-v3"))) {
         return true;
     }

@@ -6,7 +6,10 @@
  * <stdlib.h>. In C++ they are new and delete, so the struct may have members
  * such as a std::map.
  *
- * LAB_EXTERN declares a name that both languages can define and use. */
+ * LAB_EXTERN declares a name that both languages can define and use.
+ *
+ * LAB_NODISCARD(why) begins the declaration of a function whose result must be
+ * looked at. A caller that has a reason to ignore it casts it to void. */
 #ifndef BASE_LANGUAGE_H
 #define BASE_LANGUAGE_H
 
@@ -22,6 +25,16 @@
 #define LAB_DELETE(pointer) free(pointer)
 #define LAB_EXTERN          extern
 #define LAB_STATIC_ASSERT   _Static_assert
+#endif
+
+/* clang takes no [[attributes]] in C11. gcc does, and its warn_unused_result
+ * would warn in spite of a cast. */
+#if defined(__cplusplus)
+#define LAB_NODISCARD(why) [[nodiscard(why)]]
+#elif defined(__clang__)
+#define LAB_NODISCARD(why) __attribute__((warn_unused_result(why)))
+#else
+#define LAB_NODISCARD(why) __extension__ [[__nodiscard__(why)]]
 #endif
 
 #endif

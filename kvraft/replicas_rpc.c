@@ -25,7 +25,7 @@ static void call(struct operation *op, int server)
 
     op->copies++;
     pthread_mutex_unlock(&rs->mu);
-    labrpc_call(end, op->method, rpc->args, op->args, rpc->reply, reply);
+    (void)labrpc_call(end, op->method, rpc->args, op->args, rpc->reply, reply);
     pthread_mutex_lock(&rs->mu);
     if (*done && !op->over) {
         op->over = true;

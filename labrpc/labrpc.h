@@ -57,6 +57,8 @@ struct labrpc_method {
     void (*handle)(void *receiver, const void *args, void *reply);
 };
 
+#define LABRPC_MAY_FAIL "a call may get no reply"
+
 /* Send one request and wait for its reply.
  * method   "Service.Method"; borrowed until return.
  * args     record of args_type; packed before the first wait.
@@ -68,6 +70,7 @@ struct labrpc_method {
  * Errors   a reply that is not empty, a method that the server does not offer,
  *          or records that differ from those of its handler, end the run with
  *          a message. */
+LAB_NODISCARD(LABRPC_MAY_FAIL)
 bool labrpc_call(struct labrpc_end *end, const char *method,
                  struct record_type *args_type, const void *args,
                  struct record_type *reply_type, void *reply);
@@ -103,6 +106,7 @@ void labrpc_send(struct labrpc_end *end, const char *method,
     LAB_STATIC_ASSERT(needs_an_earlier_RECORD_named_##reply_record == 0, "");  \
     LAB_EXTERN void on_##method(struct receiver *, const struct args_record *, \
                                 struct reply_record *);                        \
+    LAB_NODISCARD(LABRPC_MAY_FAIL)                                             \
     static inline __attribute__((unused)) bool call_##method(                  \
         struct labrpc_end *end, const struct args_record *args,                \
         struct reply_record *reply)                                            \

@@ -1,12 +1,12 @@
-/* lab_helpers.h - optional helpers for threads, timers and lists.
+/* lab_helpers.h - optional helpers for locks, threads, timers and lists.
  * Layer: raftapi; public to labs. The manual: docs/helpers.md.
  *
  * This is plain pthreads, with nothing hidden in the tester. Use any part of
  * it, or none.
  *
  * Threads. A group belongs to one mutex of yours. Hold that mutex for every
- * call on the group or its timers, except group_init(), GROUP_START() and
- * group_stop(). The list macros need whatever lock guards the list.
+ * call on the group or its timers, except group_init(), group_stop() and those
+ * that start a thread. The list macros need whatever lock guards the list.
  *
  * Errors. A bad index, or a lack of threads or memory, ends the run with a
  * message that names your line. */
@@ -39,6 +39,47 @@ LAB_HELPER uint64_t clock_ms(void)
     return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
 }
 
+/* ---- A lock that ends with its block -------------------------------------*/
+
+/* Lock the mutex, and unlock it on every way out of the enclosing block, like
+ * Go's "mu.Lock(); defer mu.Unlock()". A return value is computed first. You
+ * may wait or unlock in between, but must hold the mutex again when the block
+ * ends. In C, pthread_exit() and longjmp() leave it locked. */
+#define LAB_LOCKED(mutex) RAFTLAB_LOCKED(mutex, __COUNTER__)
+
+#define RAFTLAB_LOCKED(mutex, number) RAFTLAB_LOCKED_AS(mutex, number)
+#define RAFTLAB_LOCKED_AS(mutex, number)                                       \
+    pthread_mutex_t *const lab_held_##number                                   \
+        __attribute__((cleanup(lab_unlock_held), unused)) =                    \
+            lab_lock_held(mutex) RAFTLAB_FORBID_JUMPS(number)
+
+/* A goto or case that skipped the lock would unlock a wild pointer. Only gcc
+ * allows that, and not past the declaration of an array of variable length. */
+#if defined(__cplusplus) || defined(__clang__)
+#define RAFTLAB_FORBID_JUMPS(number)
+#else
+/* clang-format off */
+#define RAFTLAB_FORBID_JUMPS(number) ;                                         \
+    _Pragma("GCC diagnostic push")                                             \
+    _Pragma("GCC diagnostic ignored \"-Wvla\"")                                \
+    typedef char lab_put_braces_around_LAB_LOCKED_##number[(int){1}]           \
+        __attribute__((unused));                                               \
+    _Pragma("GCC diagnostic pop")                                              \
+    LAB_STATIC_ASSERT(1, "the caller's semicolon ends this")
+/* clang-format on */
+#endif
+
+LAB_HELPER pthread_mutex_t *lab_lock_held(pthread_mutex_t *mutex)
+{
+    pthread_mutex_lock(mutex);
+    return mutex;
+}
+
+LAB_HELPER void lab_unlock_held(pthread_mutex_t *const *held)
+{
+    pthread_mutex_unlock(*held);
+}
+
 /* ---- A group of threads --------------------------------------------------*/
 
 struct thread_group {
@@ -65,29 +106,81 @@ LAB_HELPER void group_init(struct thread_group *group, void *owner,
     pthread_cond_init(&group->ended, NULL);
 }
 
-/* Run `void body(void *owner, void *argument)` on a new thread that is named
- * after it. The last parameter is a struct or a number, not a pointer. argument
- * points to a copy of that value, which lasts until body returns.
+/* Run a function on a new thread that is named after it, in the group
+ * server->threads, whose owner must be `server`. The compiler checks the types:
+ *
+ *     LAB_THREAD_START(rf, ticker);      void ticker(struct raft *)
+ *     LAB_THREAD_START(rf, ask, call);   void ask(struct raft *, struct call *)
+ *
+ * The optional value is a struct or a number, not a pointer. body gets a
+ * pointer to a copy of it, which may be const and lasts until body returns.
  * The copy is shallow: the thread must free what the value points to. body
  * starts without the mutex, and must return without it. The caller may hold
  * it. */
+#define LAB_THREAD_START(server, body, ...)                                    \
+    do {                                                                       \
+        RAFTLAB_AUTO lab_server = (server);                                    \
+        RAFTLAB_AUTO lab_value = (lab_no_value(), ##__VA_ARGS__);              \
+        RAFTLAB_CHECK_VALUE("LAB_THREAD_START", lab_value);                    \
+        RAFTLAB_CHECK_BODY(body, #body, __typeof__(lab_server),                \
+                           __typeof__(lab_value));                             \
+        if (lab_server->threads.owner != lab_server) {                         \
+            LAB_BUG("LAB_THREAD_START: first call group_init() with %s as "    \
+                    "the owner",                                               \
+                    #server);                                                  \
+        }                                                                      \
+        group_start(&lab_server->threads, #body,                               \
+                    (void (*)(void *, void *))(void (*)(void)) * (body),       \
+                    &lab_value, sizeof(lab_value));                            \
+    } while (0)
+
+/* The same in any group, for `void body(void *owner, void *argument)`. It needs
+ * a value, whose type is not checked. */
 #define GROUP_START(group, body, ...)                                          \
     do {                                                                       \
         __typeof__(__VA_ARGS__) lab_value = (__VA_ARGS__);                     \
-        LAB_STATIC_ASSERT(                                                     \
-            !RAFTLAB_IS_POINTER(lab_value),                                    \
-            "GROUP_START copies a value, so pass it without &; to "            \
-            "pass a pointer, put it in a struct");                             \
-        LAB_STATIC_ASSERT(RAFTLAB_IS_PLAIN(lab_value),                         \
-                          "GROUP_START copies bytes; for an object of C++, "   \
-                          "use std::thread or lab::thread_group");             \
+        RAFTLAB_CHECK_VALUE("GROUP_START", lab_value);                         \
         group_start((group), #body, (body), &lab_value, sizeof(lab_value));    \
     } while (0)
 
+#define RAFTLAB_CHECK_VALUE(macro, value)                                      \
+    LAB_STATIC_ASSERT(!RAFTLAB_IS_POINTER(value),                              \
+                      macro " copies a value, so pass it without &; to "       \
+                            "pass a pointer, put it in a struct");             \
+    LAB_STATIC_ASSERT(RAFTLAB_IS_PLAIN(value),                                 \
+                      macro " copies bytes; for an object of C++, "            \
+                            "use std::thread or lab::thread_group")
+
+#define RAFTLAB_CHECK_BODY(body, name, server, value)                          \
+    LAB_STATIC_ASSERT(!RAFTLAB_FITS(value, struct lab_absent) ||               \
+                          RAFTLAB_TAKES(body, server),                         \
+                      "LAB_THREAD_START has no value, so " name " must "       \
+                      "return void and take only the server");                 \
+    LAB_STATIC_ASSERT(RAFTLAB_FITS(value, struct lab_absent) ||                \
+                          RAFTLAB_TAKES(body, server, value *) ||              \
+                          RAFTLAB_TAKES(body, server, const value *),          \
+                      "LAB_THREAD_START: " name " must return void, and take " \
+                      "the server and a pointer to the type of the value")
+#define RAFTLAB_TAKES(body, ...)                                               \
+    RAFTLAB_FITS(__typeof__(&*(body)), void (*)(__VA_ARGS__))
+
+/* The comma operator yields this unless a value follows it. */
+struct lab_absent {
+    char unused;
+};
+LAB_HELPER struct lab_absent lab_no_value(void)
+{
+    return (struct lab_absent){0};
+}
+
 #ifdef __cplusplus
+#define RAFTLAB_AUTO              auto
+#define RAFTLAB_FITS(...)         std::is_convertible_v<__VA_ARGS__>
 #define RAFTLAB_IS_POINTER(value) std::is_pointer_v<decltype(value)>
 #define RAFTLAB_IS_PLAIN(value)   std::is_trivially_copyable_v<decltype(value)>
 #else
+#define RAFTLAB_AUTO      __extension__ __auto_type
+#define RAFTLAB_FITS(...) __builtin_types_compatible_p(__VA_ARGS__)
 #define RAFTLAB_IS_POINTER(value)                                              \
     (__builtin_classify_type(value) == __builtin_classify_type(&(value)))
 #define RAFTLAB_IS_PLAIN(value) 1
@@ -122,7 +215,15 @@ LAB_HELPER void group_count(struct thread_group *group, int change)
     pthread_mutex_unlock(&group->counting);
 }
 
-static inline void *lab_new_thread(void *start)
+/* A body may have typed pointers, or only the first. Every ABI that raftlab
+ * runs on passes those alike. */
+#ifdef __clang__
+#define RAFTLAB_CALLS_ANY_BODY __attribute__((no_sanitize("function")))
+#else
+#define RAFTLAB_CALLS_ANY_BODY
+#endif
+
+RAFTLAB_CALLS_ANY_BODY static inline void *lab_new_thread(void *start)
 {
     struct group_member *member = (struct group_member *)start;
     struct thread_group *group = member->group;

@@ -115,12 +115,15 @@ struct apply_msg {
     struct bytes bytes;   /* the command, or the snapshot */
 };
 
+#define RAFTLAB_APPLY_FAILS "false means that the server must end"
+
 /* Hand the next committed entry, or a snapshot, to the service.
  * Waits until the service takes it, and the service may call raft_start() or
  * raft_snapshot() first: hold no mutex that these lock. Once you have unlocked,
  * another thread may free the entry. So fill in msg.bytes with bytes_copy()
  * before you unlock, and free that copy after the call. Call from one thread,
  * or the order is lost. False: the channel is closed, the server must end. */
+LAB_NODISCARD(RAFTLAB_APPLY_FAILS)
 bool apply_put(struct apply_channel *ch, struct apply_msg msg);
 
 /* Take the next message: the other side, for a service above a Raft. Waits for

@@ -222,7 +222,7 @@ static void hand_over(struct raft *rf, bool is_snapshot, uint64_t term,
     uint64_t number = index_map_number(&rf->host.map, rf->applied);
     struct apply_msg msg = {is_snapshot, number, term, bytes_copy(bytes)};
     pthread_mutex_unlock(&rf->mu);
-    apply_put(rf->host.config.apply, msg);
+    (void)apply_put(rf->host.config.apply, msg);
     bytes_free(&msg.bytes);
     pthread_mutex_lock(&rf->mu);
 }

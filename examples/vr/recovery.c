@@ -32,7 +32,7 @@ void on_Recovery(struct vr *r, const struct query *query)
 static void tell_test(void *owner, void *recovered)
 {
     const struct vr *r = owner;
-    call_Recovered(r->config.tester, recovered, &(struct nothing){0});
+    (void)call_Recovered(r->config.tester, recovered, &(struct nothing){0});
 }
 
 static void finish_recovery(struct vr *r)

@@ -121,7 +121,7 @@ static void execute(void *owner, void *unused)
         struct executed executed = {number, r->log[number - 1].value};
         pthread_mutex_unlock(&r->mu);
 
-        call_Executed(r->config.tester, &executed, &(struct nothing){0});
+        (void)call_Executed(r->config.tester, &executed, &(struct nothing){0});
     }
 }
 

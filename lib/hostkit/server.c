@@ -133,7 +133,7 @@ static void hand_over(struct host *host, bool is_snapshot, uint64_t term,
     struct apply_msg msg = {is_snapshot, kit_number(host, host->applied), term,
                             bytes_copy(bytes)};
     pthread_mutex_unlock(&host->mu);
-    apply_put(host->config.apply, msg);
+    (void)apply_put(host->config.apply, msg);
     bytes_free(&msg.bytes);
     pthread_mutex_lock(&host->mu);
 }

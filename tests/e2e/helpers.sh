@@ -25,14 +25,27 @@ blames 's|/\* Your code here (2A): Figure 2, candidates.*|LIST_AT(rf->saved.log,
     '@: stand_for_election: LIST_AT: position 0 is past the end of rf->saved.log, whose length is 0'
 blames 's|/\* Your code here (2A): Figure 2, candidates.*|LIST_PUSH(entry, rf->saved.log, (struct entry *)8); // HERE|' \
     ' in stand_for_election \(@\)'
-blames '/^static void ticker/,/^}/{/mutex_lock/d; s|timer_wait.*|& // HERE|}' \
+blames '/^static void ticker/,/^}/{/LAB_LOCKED/d; s|timer_wait.*|& // HERE|}' \
     'server[0-9]/ticker.* in ticker \(@\)'
-blames '/^static void ask_for_vote/,/^}/{/mutex_unlock/d; s|mutex_lock.*|& // HERE|}' \
+blames '/^static void ask_for_vote/,/^}/s|LAB_LOCKED.*|pthread_mutex_lock(\&rf->mu); // HERE|' \
     'in ask_for_vote \(@\)'
+blames 's|/\* Your code here (2A): Figure 2, candidates.*|LAB_LOCKED(\&rf->mu); // HERE|' \
+    'ticker.* in stand_for_election \(@\)'
+blames 's|^    struct vote_reply reply = .*|& { LAB_LOCKED(\&rf->mu); pthread_mutex_unlock(\&rf->mu); } // HERE|' \
+    'in ask_for_vote \(@\)'
+blames '/^void on_RequestVote/,/^}/s|LAB_LOCKED.*|{ LAB_LOCKED(\&rf->mu); }\n rf->last_applied++; // HERE|' \
+    'data race: .* in on_RequestVote \(@\)' --race
+blames '/^    group_init/d; s|LAB_THREAD_START(rf, ticker.*|& // HERE|' \
+    '@: raft_make: LAB_THREAD_START: first call group_init\(\) with rf'
 blames 's|^    group_init.*|&  pthread_mutex_lock(\&rf->mu); group_stop(\&rf->threads); // HERE|' \
     'in raft_make \(@\)'
 blames 's|^    struct vote_reply reply = .*|& timer_cancel(\&rf->election); // HERE|' \
     'data race: .*/ask_for_vote writes .*in ask_for_vote \(@\)' --race
+
+sed 's|^    struct vote_reply reply = .*|&\n    LAB_LOCKED(\&rf->mu);|' "$skeleton" >raft.c
+shows 1 'ask_for_vote locked it here' why TestInitialElection2A --seed 1 --impl raft.c
+has "$(($(sed -n '/struct vote_reply reply/=' raft.c) + 1)) \| LAB_LOCKED"
+has_no 'lab_helpers|_held'
 
 sed 's/ask_for_vote, call/ask_for_vote, \&call/' "$skeleton" >raft.c
 shows 2 'so pass it without &' test 2A --impl raft.c

@@ -27,7 +27,7 @@ static void body(void *reply)
     struct labrpc_end *end = labrpc_end_new(net, "end");
     labrpc_connect(net, "end", "server");
     labrpc_enable(net, "end", true);
-    call_Double(end, &(struct number){.value = 21}, reply);
+    (void)call_Double(end, &(struct number){.value = 21}, reply);
 }
 
 int main(void)

@@ -22,7 +22,7 @@ NOT_OFFERED = {
     "docs/cpp.md": "call_X get sync_with_stdio wait_for",
     "docs/determinism.md": "f hash",
     "docs/gallery.md": "electionVote membershipRollback replicationQuorum",  # libraft
-    "docs/helpers.md": "worker",
+    "docs/helpers.md": "ask worker",
     "docs/install.md": "f",
     "docs/labs.md": "U Make MakeClerk MakePersister StartKVServer nrand call_RequestVote",  # mostly Go
     "docs/memory.md": "f",

@@ -70,7 +70,7 @@ static void *apply_commands(void *argument)
             struct apply_msg msg = {
                 .index = applied + 1, .term = TERM, .bytes = rf->log[applied]};
             pthread_mutex_unlock(&rf->mu); /* the service may take long */
-            apply_put(rf->config.apply, msg);
+            (void)apply_put(rf->config.apply, msg);
             pthread_mutex_lock(&rf->mu);
         }
     }

@@ -11,7 +11,7 @@ SERVER_RPCS(gossip, &rpc_Broadcast, &rpc_Read);
 
 struct gossip {
     struct server_config config;
-    struct thread_group threads; /* for GROUP_START() */
+    struct thread_group threads; /* for LAB_THREAD_START() */
     pthread_mutex_t mu;          /* guards what follows */
     /* Your code here (broadcast). */
 };

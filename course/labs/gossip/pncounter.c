@@ -10,7 +10,7 @@ SERVER_RPCS(pncounter, &rpc_Add, &rpc_Value);
 
 struct pncounter {
     struct server_config config;
-    struct thread_group threads; /* for GROUP_START() */
+    struct thread_group threads; /* for LAB_THREAD_START() */
     pthread_mutex_t mu;          /* guards what follows */
     /* Your code here (counter). */
 };

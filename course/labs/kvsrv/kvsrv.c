@@ -71,7 +71,7 @@ static struct bytes perform(struct kvsrv_clerk *ck, struct request request)
 {
     struct answer answer = {0};
     /* Your code here (kvsrv): the call may fail. */
-    call_Perform(ck->config.servers[0], &request, &answer);
+    (void)call_Perform(ck->config.servers[0], &request, &answer);
     return answer.value;
 }
 

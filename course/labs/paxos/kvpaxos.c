@@ -57,7 +57,7 @@ static struct bytes perform(struct kvpaxos_clerk *ck, struct request request)
 {
     struct answer answer = {0};
     /* Your code here (store): try the servers in turn. */
-    call_Perform(ck->config.servers[0], &request, &answer);
+    (void)call_Perform(ck->config.servers[0], &request, &answer);
     return answer.value;
 }
 

@@ -11,7 +11,7 @@ SERVER_RPCS(paxos, &rpc_Start, &rpc_Status, &rpc_Done, &rpc_Bounds);
 
 struct paxos {
     struct server_config config;
-    struct thread_group threads; /* for GROUP_START() */
+    struct thread_group threads; /* for LAB_THREAD_START() */
     pthread_mutex_t mu;          /* guards what follows */
     /* Your code here (peers). */
 };

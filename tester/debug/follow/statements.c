@@ -179,9 +179,9 @@ static bool is_unlock(const char *text)
 static enum statement_kind kind_of(const char *text)
 {
     static const char *const routine[] = {
-        "ASSERT(",     "assert(",     "_mutex_", "lock_guard",
-        "unique_lock", "lab_log(",    "printf(", "apply_take(",
-        "_condattr_",  "_cond_init(", NULL};
+        "ASSERT(",     "assert(",     "_mutex_",     "lock_guard",
+        "unique_lock", "lab_log(",    "printf(",     "apply_take(",
+        "_condattr_",  "_cond_init(", "LAB_LOCKED(", NULL};
     static const char *const compares[] = {"==", "!=",  "<=",  ">=",  "&&",
                                            "||", " < ", " > ", " ? ", NULL};
     static const char *const constants[] = {" true;", " false;", " NULL;",

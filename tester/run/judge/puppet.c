@@ -88,7 +88,7 @@ static void play_server(struct server *server, enum door_act act)
         persister_clear_error(server->wired.persister);
         break;
     case DOOR_PUT:
-        apply_put(server->wired.apply, (struct apply_msg){.bytes = none});
+        (void)apply_put(server->wired.apply, (struct apply_msg){.bytes = none});
         break;
     default:
         play_service(server, act);
@@ -98,7 +98,8 @@ static void play_server(struct server *server, enum door_act act)
 void puppet_play(enum door_act act)
 {
     if (act == DOOR_RPC) {
-        labrpc_call(read_end(lab_running()), NULL, NULL, NULL, NULL, NULL);
+        (void)labrpc_call(read_end(lab_running()), NULL, NULL, NULL, NULL,
+                          NULL);
     } else if (act == DOOR_SEND) {
         labrpc_send(read_end(lab_running()), NULL, NULL, NULL);
     } else if (act == DOOR_STATE) {

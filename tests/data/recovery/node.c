@@ -31,9 +31,9 @@ static void *recover(void *argument)
     struct nothing reply = {false};
 
     persister_save_state(node->config.persister, bytes_of_text("saved"));
-    call_Started(node->config.tester, &node->life, &reply);
+    (void)call_Started(node->config.tester, &node->life, &reply);
     usleep(800000);
-    call_Recovered(node->config.tester, &node->life, &reply);
+    (void)call_Recovered(node->config.tester, &node->life, &reply);
     return NULL;
 }
 

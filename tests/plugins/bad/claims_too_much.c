@@ -8,5 +8,5 @@ static void misbehave(struct raft *rf)
     struct forward_reply reply = {.taken = false};
     uint8_t *block = malloc(24); /* allocated */
     args.command = (struct bytes){block, 82458760327404};
-    call_Forward(rf->peers[1], &args, &reply); /* sent */
+    (void)call_Forward(rf->peers[1], &args, &reply); /* sent */
 }

@@ -19,7 +19,7 @@ static void *call_other(void *argument)
     struct forward_reply reply = {.taken = false};
     nanosleep(&(struct timespec){.tv_nsec = 100000000}, NULL);
     pthread_mutex_lock(&rf->mu); /* here */
-    call_Forward(rf->peers[1 - rf->me], &args, &reply);
+    (void)call_Forward(rf->peers[1 - rf->me], &args, &reply);
     pthread_mutex_unlock(&rf->mu);
     return NULL;
 }

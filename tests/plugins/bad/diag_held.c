@@ -42,7 +42,7 @@ static void *hold_over_call(void *argument)
     nanosleep(&(struct timespec){.tv_nsec = 100000000}, NULL);
     pthread_mutex_lock(&mutex); /* for the call */
     start_waiter();
-    call_Forward(rf->peers[6], &args, &reply); /* the call */
+    (void)call_Forward(rf->peers[6], &args, &reply); /* the call */
     pthread_mutex_unlock(&mutex);
     return NULL;
 }

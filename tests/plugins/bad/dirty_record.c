@@ -10,7 +10,7 @@ static void unpack_twice(struct raft *rf);
 static void unpack_twice(struct raft *rf)
 {
     struct forward_reply reply = {.taken = rf->count > 0};
-    UNPACK(forward_reply, bytes_of_text(""), &reply);
+    (void)UNPACK(forward_reply, bytes_of_text(""), &reply);
 }
 
 static void misbehave(struct raft *rf)

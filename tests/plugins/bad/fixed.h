@@ -68,14 +68,14 @@ static void forward(struct raft *rf, uint64_t index, struct bytes command)
         struct forward_args args = {.index = index, .command = command};
         struct forward_reply reply = {.taken = false};
         if (i != rf->me) {
-            call_Forward(rf->peers[i], &args, &reply);
+            (void)call_Forward(rf->peers[i], &args, &reply);
         }
     }
-    apply_put(rf->apply, (struct apply_msg){
-                             .index = index,
-                             .term = FIXED_TERM,
-                             .bytes = command,
-                         });
+    (void)apply_put(rf->apply, (struct apply_msg){
+                                   .index = index,
+                                   .term = FIXED_TERM,
+                                   .bytes = command,
+                               });
 }
 
 static void *send_commands(void *argument)

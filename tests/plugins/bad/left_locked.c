@@ -18,7 +18,7 @@ static void *call_twice(void *argument)
     struct forward_reply reply = {.taken = false};
     nanosleep(&(struct timespec){.tv_nsec = 100000000}, NULL);
     for (int i = 0; i < 2; i++) {
-        call_Forward(rf->peers[0], &args, &reply);
+        (void)call_Forward(rf->peers[0], &args, &reply);
     }
     return NULL;
 }

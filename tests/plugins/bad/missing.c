@@ -25,7 +25,7 @@ struct raft *raft_make(const struct raft_config *config)
     struct raft *rf = calloc(1, sizeof(*rf));
     struct nothing empty = {.unused = 0};
     rf->me = config->me;
-    call_Nothing(config->peers[rf->me], &empty, &empty);
+    (void)call_Nothing(config->peers[rf->me], &empty, &empty);
     return rf;
 }
 

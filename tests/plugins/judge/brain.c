@@ -153,9 +153,10 @@ static void *tick(void *argument)
         }
         while (rf->applied < brain->known[me]) {
             uint64_t index = ++rf->applied;
-            apply_put(rf->config.apply,
-                      (struct apply_msg){.index = index,
-                                         .bytes = commands(index - 1, index)});
+            (void)apply_put(
+                rf->config.apply,
+                (struct apply_msg){.index = index,
+                                   .bytes = commands(index - 1, index)});
         }
         nanosleep(&(struct timespec){.tv_nsec = TICK_MS * 1000000}, NULL);
     }

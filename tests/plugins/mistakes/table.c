@@ -658,7 +658,8 @@ OUR_RACE(race_in_call, E805)
     struct item reply = {0, {NULL, 0}};
     struct record_type *type = &record_item;
     usleep(1000);
-    labrpc_call(server.peers[1], "Raft.Any", type, log, type, &reply); /* ! */
+    struct labrpc_end *end = server.peers[1];
+    (void)labrpc_call(end, "Raft.Any", type, log, type, &reply); /* ! */
 }
 
 static void *save_first_bytes(void *unused)
@@ -672,7 +673,7 @@ static void *apply_first_bytes(void *unused)
 {
     struct apply_msg message = {false, 1, 1, first_bytes};
     usleep(1000);
-    apply_put(server.apply, message); /* race_in_apply ! */
+    (void)apply_put(server.apply, message); /* race_in_apply ! */
     return unused;
 }
 

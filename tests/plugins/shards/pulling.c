@@ -48,7 +48,8 @@ static struct result ask(const struct directory *directory,
     const struct replica_group *group = &config->groups[configuration_find(
         config, config->shards[op->shard].gid)];
     for (size_t i = 0; i < group->servers_count && !result.ok; i++) {
-        call_Op(directory_find(directory, group->servers[i].name), op, &result);
+        (void)call_Op(directory_find(directory, group->servers[i].name), op,
+                      &result);
     }
     return result;
 }
@@ -70,7 +71,7 @@ static void adopt(struct shardkv *kv, const struct op *op)
     FREE(configuration, &kv->before);
     kv->before = kv->config;
     kv->config = (struct configuration){0};
-    UNPACK(configuration, op->value, &kv->config);
+    (void)UNPACK(configuration, op->value, &kv->config);
     for (int i = 0; i < SHARD_COUNT; i++) {
         struct shard *shard = &kv->shards[i];
         bool owns = kv->config.shards[i].gid == kv->setup.gid;
@@ -120,7 +121,7 @@ static struct bytes execute(void *self, struct bytes command)
 {
     struct shardkv *kv = self;
     struct op op = {0};
-    UNPACK(op, command, &op);
+    (void)UNPACK(op, command, &op);
     pthread_mutex_lock(&kv->mu);
     struct result result = perform(kv, &op);
     pthread_mutex_unlock(&kv->mu);
@@ -159,13 +160,13 @@ static void restore(void *self, struct bytes packed)
 {
     struct shardkv *kv = self;
     struct state state = {0};
-    UNPACK(state, packed, &state);
+    (void)UNPACK(state, packed, &state);
     struct state kept = {.given = state.given,
                          .given_count = state.given_count};
     pthread_mutex_lock(&kv->mu);
     release(kv);
-    UNPACK(configuration, state.before, &kv->before);
-    UNPACK(configuration, state.config, &kv->config);
+    (void)UNPACK(configuration, state.before, &kv->before);
+    (void)UNPACK(configuration, state.config, &kv->config);
     record_copy(&record_state, &kept, &kv->kept);
     for (int i = 0; i < SHARD_COUNT; i++) {
         kv->shards[i].phase = (enum shard_phase)state.shards[i].kind;
@@ -181,7 +182,7 @@ void on_Op(struct shardkv *kv, const struct op *op, struct result *result)
 {
     struct bytes command = PACK(op, op), packed = {NULL, 0};
     if (rsm_submit(kv->rsm, command, &packed)) {
-        UNPACK(result, packed, result);
+        (void)UNPACK(result, packed, result);
     }
     bytes_free(&command);
     bytes_free(&packed);

@@ -47,8 +47,8 @@ static void wrong_arguments(void *unused)
     struct world *w = world_new(1, false);
     struct junk_text args = {.text = (char[]){"x"}};
     struct junk_text reply = {0};
-    labrpc_call(w->end, "Junk.Print", &record_junk_text, &args,
-                &record_junk_text, &reply);
+    (void)labrpc_call(w->end, "Junk.Print", &record_junk_text, &args,
+                      &record_junk_text, &reply);
 }
 
 static void wrong_reply(void *unused)
@@ -57,8 +57,8 @@ static void wrong_reply(void *unused)
     struct world *w = world_new(1, false);
     struct junk_number args = {.number = 1};
     struct junk_number reply = {0};
-    labrpc_call(w->end, "Junk.Print", &record_junk_number, &args,
-                &record_junk_number, &reply);
+    (void)labrpc_call(w->end, "Junk.Print", &record_junk_number, &args,
+                      &record_junk_number, &reply);
 }
 
 START_TEST(both_sides_must_agree_on_the_records)
@@ -81,8 +81,8 @@ static void call_by_name(void *name)
 {
     struct world *w = world_new(1, true);
     struct junk_number args = {.number = 1}, reply = {0};
-    labrpc_call(w->end, name, &record_junk_number, &args, &record_junk_number,
-                &reply);
+    (void)labrpc_call(w->end, name, &record_junk_number, &args,
+                      &record_junk_number, &reply);
 }
 
 START_TEST(unknown_names_end_the_run_and_list_the_known)
@@ -461,8 +461,8 @@ static void send_position(struct world *w, uint64_t term, uint64_t previous)
 {
     const struct position args = {term, 1, previous};
     struct junk_number reply = {0};
-    labrpc_call(w->end, "Junk.Work", &record_position, &args,
-                &record_junk_number, &reply);
+    (void)labrpc_call(w->end, "Junk.Work", &record_position, &args,
+                      &record_junk_number, &reply);
 }
 
 static void step_back(void)
@@ -520,7 +520,7 @@ static void dirty_reply(void *unused)
     struct world *w = world_new(1, false);
     struct junk_text args = {.text = (char[]){"0"}};
     struct junk_number reply = {.number = 99};
-    call_Parse(w->end, &args, &reply);
+    (void)call_Parse(w->end, &args, &reply);
 }
 
 /* Each time, not only when the call succeeds. */

@@ -38,7 +38,7 @@ static void call_with_mutex(void *argument)
     struct house *house = argument;
     struct knock args = {.from = 1}, reply = {.from = 0};
     pthread_mutex_lock(&house->mutex);
-    call_Knock(house->end, &args, &reply);
+    (void)call_Knock(house->end, &args, &reply);
     pthread_mutex_unlock(&house->mutex);
     house->calls++;
 }

@@ -118,7 +118,7 @@ static void pass_too_much(void *is_one_way)
     if (*(int *)is_one_way) {
         labrpc_send(world->end, "Junk.Turn", &record_junk_pieces, &args);
     } else {
-        call_Turn(world->end, &args, &reply);
+        (void)call_Turn(world->end, &args, &reply);
     }
 }
 

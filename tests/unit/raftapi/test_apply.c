@@ -143,9 +143,9 @@ static void snapshot_message(void *argument)
                             .index = 7,
                             .term = 2,
                             .bytes = bytes_of_text("snapshot")};
-    apply_put(ch, msg);
+    (void)apply_put(ch, msg);
     msg.bytes = (struct bytes){NULL, 0};
-    apply_put(ch, msg);
+    (void)apply_put(ch, msg);
 }
 
 static void take_snapshots(void *unused)
@@ -229,7 +229,7 @@ END_TEST
 static void put_a_long_log(void *argument)
 {
     for (uint64_t index = 1; index <= 100000; index++) {
-        apply_put(argument, (struct apply_msg){.index = index});
+        (void)apply_put(argument, (struct apply_msg){.index = index});
     }
 }
 
@@ -304,7 +304,7 @@ static void put_with_lock(void *argument)
 {
     struct hog *hog = argument;
     pthread_mutex_lock(&hog->mu);
-    apply_put(hog->ch, (struct apply_msg){.index = 1});
+    (void)apply_put(hog->ch, (struct apply_msg){.index = 1});
     pthread_mutex_unlock(&hog->mu);
 }
 

@@ -37,6 +37,82 @@ static void pass_time(struct shop *shop, uint64_t until_ms)
     }
 }
 
+static bool is_locked(struct shop *shop)
+{
+    if (pthread_mutex_trylock(&shop->mu) != 0) {
+        return true;
+    }
+    pthread_mutex_unlock(&shop->mu);
+    return false;
+}
+
+static bool is_locked_at_return(struct shop *shop)
+{
+    LAB_LOCKED(&shop->mu);
+    return is_locked(shop);
+}
+
+static void leave_locked_blocks(void *unused)
+{
+    struct shop shop = {.mu = PTHREAD_MUTEX_INITIALIZER};
+    (void)unused;
+    ck_assert(is_locked_at_return(&shop) && !is_locked(&shop));
+
+    for (int turn = 0;; turn++) {
+        ck_assert(!is_locked(&shop));
+        LAB_LOCKED(&shop.mu);
+        if (turn == 0) {
+            continue;
+        }
+        if (turn == 2) {
+            goto left;
+        }
+    }
+left:
+    ck_assert(!is_locked(&shop));
+}
+
+START_TEST(a_scoped_lock_ends_on_every_way_out)
+{
+    sim_ok(1, SIM_RANDOM, leave_locked_blocks, NULL);
+}
+END_TEST
+
+static void add_one(struct shop *shop)
+{
+    LAB_LOCKED(&shop->mu);
+    shop->sum++;
+}
+
+static void add_amount(struct shop *shop, const int *amount)
+{
+    LAB_LOCKED(&shop->mu);
+    shop->sum += *amount;
+}
+
+static void start_typed_threads(void *unused)
+{
+    struct shop shops[1], *next = shops;
+    int amount = 10;
+    (void)unused;
+    open_shop(shops);
+
+    LAB_THREAD_START(next++, add_amount, amount++);
+    LAB_THREAD_START(shops, add_amount, amount);
+    LAB_THREAD_START(shops, add_one);
+    amount += 100;
+
+    close_shop(shops);
+    ck_assert(next == shops + 1 && amount == 111);
+    ck_assert_int_eq(shops->sum, 10 + 11 + 1);
+}
+
+START_TEST(a_typed_thread_gets_a_copy_of_its_value)
+{
+    sim_ok(1, SIM_RANDOM, start_typed_threads, NULL);
+}
+END_TEST
+
 /* Each way of waiting must end at the stop, long before its time. */
 static void wait_in_a_long_named_way(void *owner, void *argument)
 {
@@ -235,6 +311,8 @@ SUITE(raftapi_helpers)
 {
     Suite *suite = suite_create("raftapi_helpers");
     TCase *tc = tcase_create("helpers");
+    tcase_add_test(tc, a_scoped_lock_ends_on_every_way_out);
+    tcase_add_test(tc, a_typed_thread_gets_a_copy_of_its_value);
     tcase_add_loop_test(tc, a_stop_ends_every_wait_and_joins_the_threads, 1, 9);
     tcase_add_loop_test(tc, a_timer_fires_once_at_the_time_of_its_last_reset, 1,
                         4);

@@ -96,7 +96,8 @@ static void send_answer(void *unused, void *argument)
 {
     struct parcel *parcel = argument;
     (void)unused;
-    call_Post(config.peers[parcel->to], &parcel->letter, &(struct nothing){0});
+    (void)call_Post(config.peers[parcel->to], &parcel->letter,
+                    &(struct nothing){0});
     FREE(letter, &parcel->letter);
 }
 

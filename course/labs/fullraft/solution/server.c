@@ -59,7 +59,7 @@ static void hand_over(struct raft *rf, bool is_snapshot, struct bytes bytes)
     const struct entry *entry = entry_at(rf, rf->last_applied);
     struct apply_msg msg = {is_snapshot, entry->number, entry->term, bytes};
     pthread_mutex_unlock(&rf->mu);
-    apply_put(rf->config.apply, msg);
+    (void)apply_put(rf->config.apply, msg);
     bytes_free(&msg.bytes);
     pthread_mutex_lock(&rf->mu);
 }

@@ -102,7 +102,7 @@ static struct bytes perform(struct kvsrv_clerk *ck, struct request request)
         lab_log("clerk", "no reply, sending again");
     }
 #else
-    call_Perform(ck->config.servers[0], &request, &answer);
+    (void)call_Perform(ck->config.servers[0], &request, &answer);
 #endif
     return answer.value;
 }

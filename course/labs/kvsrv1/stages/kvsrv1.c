@@ -83,7 +83,7 @@ static struct answer perform(struct kvsrv1_clerk *ck, struct request request)
         answer.status = KV_MAYBE;
     }
 #else
-    call_Access(ck->config.servers[0], &request, &answer);
+    (void)call_Access(ck->config.servers[0], &request, &answer);
 #endif
     return answer;
 }

@@ -11,6 +11,6 @@ void on_Merge(struct abd *server, const struct stamped *offer,
     }
     *reply = server->newest;
     pthread_mutex_unlock(&server->mu);
-    call_Stored(server->config.tester, &(struct number){reply->value},
-                &(struct nothing){0});
+    (void)call_Stored(server->config.tester, &(struct number){reply->value},
+                      &(struct nothing){0});
 }

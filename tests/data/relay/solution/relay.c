@@ -27,14 +27,14 @@ void on_Run(struct relay *relay, const struct errand *args,
         usleep(1000 * args->own_ms);
     }
     if (args->tester_ms > 0) {
-        call_Wait(relay->config.tester, args, reply);
+        (void)call_Wait(relay->config.tester, args, reply);
     }
     for (int i = 0; i < args->locks; i++) {
         pthread_mutex_lock(&relay->mu);
         pthread_mutex_unlock(&relay->mu);
     }
     if (args->text.size > 0) {
-        call_Take(relay->config.peers[1], args, reply);
+        (void)call_Take(relay->config.peers[1], args, reply);
     }
 }
 

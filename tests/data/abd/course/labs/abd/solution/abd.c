@@ -43,8 +43,8 @@ void on_Merge(struct abd *server, const struct stamped *offer,
     }
     *reply = server->newest;
     pthread_mutex_unlock(&server->mu);
-    call_Stored(server->config.tester, &(struct number){reply->value},
-                &(struct nothing){0});
+    (void)call_Stored(server->config.tester, &(struct number){reply->value},
+                      &(struct nothing){0});
 }
 
 /* Offer a value to a majority, and return the newest that it knows. */

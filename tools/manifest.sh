@@ -5,7 +5,7 @@ set -eu
 export LC_ALL=C
 field() { sed -nE "s/^$1.*/\1/p" raftapi/labs.def; }
 case $1 in
-    headers) field 'HEADER\("(.*\.h)"' ;;
+    headers) field 'HEADER\("(.*\.h)"' | grep -v /bits/ ;; # those are C++
     labapi) grep -L '"built_in"' course/labs/*/lab.json | cut -d/ -f3 ;; # a build has no jq
     handed-out) field 'HEADER\("(.*)"' ;; # with what C++ needs
     services) field 'SERVICE\(([a-z0-9]+)' ;;

@@ -85,11 +85,11 @@ mistake "$(in_function 'if (UNPACK(entry, from, other) == LAB_OK) { return; }')"
 mistake "$(in_function 'FREE(entry, other);')" 1 \
     '"FREE\(entry, ...\) takes a pointer to a struct entry"'
 mistake "RPC(Ask, entry, other);
-$(in_function 'call_Ask(NULL, other, other);')" 1 \
+$(in_function '(void)call_Ask(NULL, other, other);')" 1 \
     "passing argument 2 of 'call_Ask' from incompatible pointer type" \
     "passing 'struct other \*' to parameter of type 'const struct entry \*'"
 mistake "RPC(Ask, entry, other);
-$(in_function 'call_Ask(NULL, entry, entry);')" 1 \
+$(in_function '(void)call_Ask(NULL, entry, entry);')" 1 \
     "passing argument 3 of 'call_Ask' from incompatible pointer type" \
     "passing 'struct entry \*' to parameter of type 'struct other \*'"
 mistake "$(in_function 'call_Ask(NULL, entry, other);')" 1 \

@@ -32,7 +32,7 @@ static void *call_when_down(void *end)
 {
     nanosleep(&(struct timespec){.tv_sec = 2}, NULL);
     pthread_mutex_lock(&mutex);
-    call_RequestVote(end, &(struct vote_args){0}, &(struct vote_reply){0});
+    (void)call_RequestVote(end, &(struct vote_args){0}, &(struct vote_reply){0});
     pthread_mutex_unlock(&mutex);
     return NULL;
 }

@@ -114,7 +114,7 @@ cat >storm.sed <<'END'
     static int left = 22000;\
     struct vote_call *call = argument;\
     while (call->rf->config.count == 4 && left-- > 0) {\
-        call_RequestVote(call->rf->config.peers[call->peer], &call->args, &(struct vote_reply){0});\
+        (void)call_RequestVote(call->rf->config.peers[call->peer], &call->args, &(struct vote_reply){0});\
     }\
     void *ask(void *);\
     return ask(argument);\

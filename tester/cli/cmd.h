@@ -83,7 +83,7 @@ extern const struct option_row impl_option[], jobs_option[], color_option[],
     watch_options[], report_options[], suite_options[], story_options[],
     page_options[], spare_option[], lines_option[], course_option[],
     own_tests_option[], rubric_options[], cage_option[], terms_options[],
-    records_options[], class_options[], fault_options[];
+    std_option[], records_options[], class_options[], fault_options[];
 extern const char about_names[], about_verdicts[], about_faults[];
 
 /* Has the command line an option that chooses tests, or says how they run? */
@@ -172,7 +172,7 @@ _Noreturn void cmd_here(int argc, char **argv);
 
 /* Nor is this, which a handout lacks. "TOP" connects a learner's folder to this
  * program, for lab.mk. "FOLDER SOURCES" writes a lab of a handout, whose
- * description is on standard input. */
+ * description is on standard input, with the handout's "std". */
 #define CMD_FOLDER_NAME "write-folder"
 int cmd_folder(int argc, char **argv) __attribute__((weak));
 
@@ -191,5 +191,14 @@ int cmd_folder(int argc, char **argv) __attribute__((weak));
  * left out. */
 #define CMD_CHOOSE_NAME "choose-files"
 int cmd_choose(int argc, char **argv);
+
+/* Nor is this, for lab.mk after a file in C or C++ has not compiled:
+ *
+ *     other-dialect c|c++ STD
+ *
+ * It prints the flag of the other dialect, a blank, and the line to show if the
+ * file compiles with that flag. It fails if CC would misread that dialect. */
+#define CMD_OTHER_DIALECT_NAME "other-dialect"
+int cmd_other_dialect(int argc, char **argv);
 
 #endif

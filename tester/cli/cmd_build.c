@@ -72,7 +72,7 @@ static const struct option_row option_rows[] = OPT_LIST(
              "status is 1"),
     OPT_WORD("--cage", "weak", weak_cage,
              "compile even where no sandbox works"),
-    OPT_ALSO(rubric_options));
+    OPT_ALSO(rubric_options), OPT_ALSO(std_option));
 
 const struct command command_build = {
     .summary = "compile an untrusted submission in a sandbox",

@@ -66,6 +66,28 @@ static bool in_path(const char *name)
     return false;
 }
 
+/* Outside of a handout or a learner's folder, --std is a way out. */
+static bool check_dialect(struct dialect_choice choice)
+{
+    struct compiler_version compiler = compiler_version(false);
+    if (!dialect_is_beyond(choice.value, compiler)) {
+        return true;
+    }
+
+    char *way_out = dialect_way_out(choice);
+    char *what = text_of("%s misreads %s", compiler.name,
+                         dialect_standard(choice.value, false)->name);
+    char *advice =
+        text_of("set CC to %s or later%s",
+                dialect_oldest(choice.value, compiler).name, way_out);
+    bool good = row(choice.origin == DIALECT_OF_OPTION ? LACKING : BAD,
+                    "dialect", what, advice);
+    free(advice);
+    free(what);
+    free(way_out);
+    return good;
+}
+
 static bool check_compiler(void)
 {
     char *root = program_root();
@@ -309,6 +331,7 @@ static int cmd_doctor(const struct options *options)
     }
     bool good = check_kernel();
     good &= check_compiler();
+    good &= check_dialect(options->dialect);
     good &= check_gdb();
     good &= check_memory();
     good &= check_address_space();

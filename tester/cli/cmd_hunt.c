@@ -35,6 +35,7 @@ static const struct file_kind junit_kind = {
 static const struct option_row option_rows[] = OPT_LIST(
     OPT_TEXT("--impl", "PATH", impl,
              "the Raft or the solution: a plug-in, or its sources"),
+    OPT_ALSO(std_option),
     OPT_SECONDS(
         "--seconds", search.seconds,
         "start no more runs after S real seconds (default 60 for a Raft)"),

@@ -125,12 +125,15 @@ static char *describe_job(const struct options *options, const char *lab,
     char *root = program_root();
     char *sources =
         text_of("%s/%s/labs/%s/solution", root, is_own ? "own" : "course", lab);
-    struct plugin_flags race = plugin_flags_for(
-        (struct plugin_build){.compiler = compiler_named(false), .race = true});
+    /* Our own solutions are valid in C11, which any compiler reads. */
+    enum dialect dialect = is_own ? options->dialect.value : DIALECT_C11;
+    struct plugin_flags race = plugin_flags_for((struct plugin_build){
+        .compiler = compiler_named(false), .race = true, .dialect = dialect});
+    char *plain = plugin_flags(dialect);
     json_t *job =
         json_pack("{s:s, s:o, s:o, s:s, s:s, s:s, s:i, s:[]}", "lab", lab,
                   "root", text_json(root), "sources", text_json(sources),
-                  "flags", plugin_flags(), "race_flags", race.words, "gcc_flag",
+                  "flags", plain, "race_flags", race.words, "gcc_flag",
                   FLAG_GCC_DROP_UNUSED, "jobs", options->parallel, "places");
     for (int i = 0; i < options->name_count; i++) {
         json_array_append_new(json_object_get(job, "places"),
@@ -139,6 +142,7 @@ static char *describe_job(const struct options *options, const char *lab,
     char *text = json_dumps(job, JSON_ENSURE_ASCII);
     json_decref(job);
     plugin_flags_free(&race);
+    free(plain);
     free(sources);
     free(root);
     return text;

@@ -43,7 +43,8 @@ static bool check_usage(const struct options *options)
         complain("new takes the name of one folder, as in: raftlab new mine");
     } else if (options->new_protocol &&
                (lab || is_other || options->new_update)) {
-        complain("new takes --protocol with no other option than --c++");
+        complain(
+            "new takes --protocol with no other options than --c++ and --std");
     } else if (options->new_course && options->new_host) {
         complain("new takes --course or --host, but not both");
     } else if (options->cxx && is_other) {
@@ -51,7 +52,8 @@ static bool check_usage(const struct options *options)
                  "C++, rename adapter.c to adapter.cpp");
     } else if (lab && is_other) {
         complain("new takes --lab without --course or --host");
-    } else if (options->new_update && (lab || is_other || options->cxx)) {
+    } else if (options->new_update &&
+               (lab || is_other || options->cxx || options->dialect.is_typed)) {
         complain("new takes --update without other options");
     } else if (lab && !shipped_lab(lab)) {
         char *names = shipped_lab_names();
@@ -64,11 +66,33 @@ static bool check_usage(const struct options *options)
     return false;
 }
 
+/* A learner answers to no grader, so an old compiler need not stop the start.
+ */
+static enum dialect choose_dialect(const struct options *options)
+{
+    if (options->dialect.is_typed) {
+        return options->dialect.value;
+    }
+    return !options->new_course &&
+                   dialect_is_beyond(DIALECT_C23, compiler_version(false))
+               ? DIALECT_C11
+               : DIALECT_C23;
+}
+
+static void explain_dialect(const struct options *options, enum dialect dialect)
+{
+    if (!options->dialect.is_typed && dialect != DIALECT_C23) {
+        printf("This folder uses C11 and C++20, because %s misreads C23.\n",
+               compiler_version(false).name);
+    }
+}
+
 /* ---- A learner's folder ---------------------------------------------------*/
 
 /* Write a lab at the top, or below it if there is one. Returns its folder for
  * the caller to free, or NULL after printing one line. */
-static char *add_lab(const char *top, const json_t *lab, bool cxx)
+static char *add_lab(const char *top, const json_t *lab, bool cxx,
+                     enum dialect dialect)
 {
     const char *name = member_text(lab, "name");
     bool is_first = !file_exists(top, "lab.mk"), made = false;
@@ -80,7 +104,8 @@ static char *add_lab(const char *top, const json_t *lab, bool cxx)
                    : strcmp(top, ".") == 0 ? text_of("%s", name)
                                            : text_of("%s/%s", top, name);
     if (make_folder(folder, &made) &&
-        (is_first ? starter_first_lab : starter_later_lab)(folder, lab, cxx)) {
+        (is_first ? starter_first_lab(folder, lab, cxx, dialect)
+                  : starter_later_lab(folder, lab, cxx))) {
         return folder;
     }
     if (made) {
@@ -123,11 +148,19 @@ static bool new_lab(const char *top, const struct options *options)
     const json_t *lab = shipped_lab(name);
     bool is_new = !options->grade.lab || !file_exists(top, "lab.mk"),
          made = false;
+    if (!is_new && options->dialect.is_typed) {
+        complain("new takes --std only for a new folder; a later lab gets the "
+                 "dialect of %s/Makefile",
+                 top);
+        return false;
+    }
+
+    enum dialect dialect = choose_dialect(options);
     bool ok = is_new ? make_folder(top, &made) : starter_can_connect(top);
     bool needs_others = is_new && member_at(lab, "needs", 0);
     for (size_t i = 0; ok && is_new && member_at(lab, "needs", i); i++) {
         const json_t *needed = shipped_lab(description_word(lab, "needs", i));
-        char *folder = add_lab(top, needed, options->cxx);
+        char *folder = add_lab(top, needed, options->cxx, dialect);
         ok = folder != NULL;
         if (ok) {
             printf("The lab %s runs on your %s, which is in %s.\n", name,
@@ -135,8 +168,11 @@ static bool new_lab(const char *top, const struct options *options)
         }
         free(folder);
     }
-    char *folder = ok ? add_lab(top, lab, options->cxx) : NULL;
+    char *folder = ok ? add_lab(top, lab, options->cxx, dialect) : NULL;
     ok = folder && starter_connect(top);
+    if (ok && is_new) {
+        explain_dialect(options, dialect);
+    }
     if (ok && needs_others) {
         printf("Then go on in %s.\n\n", folder);
         print_first_step(top, starter_top_lab(top), options->cxx);
@@ -155,7 +191,8 @@ int cmd_folder(int argc, char **argv)
     bool made;
     bool ok = argc == 3 ? starter_connect(argv[2])
                         : lab && make_folder(argv[2], &made) &&
-                              starter_handout_lab(argv[2], lab, argv[3]);
+                              starter_handout_lab(argv[2], lab, argv[3],
+                                                  dialect_recorded(lab));
     json_decref(lab);
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }
@@ -165,10 +202,15 @@ int cmd_folder(int argc, char **argv)
 static bool new_other(const char *folder, const struct options *options)
 {
     bool made = false, is_course = options->new_course;
-    bool ok = make_folder(folder, &made) &&
-              (is_course           ? course_start(folder)
-               : options->new_host ? starter_host(folder)
-                                   : starter_protocol(folder, options->cxx));
+    enum dialect dialect = choose_dialect(options);
+    bool ok =
+        make_folder(folder, &made) &&
+        (is_course           ? course_start(folder, dialect)
+         : options->new_host ? starter_host(folder, dialect)
+                             : starter_protocol(folder, options->cxx, dialect));
+    if (ok) {
+        explain_dialect(options, dialect);
+    }
     char *quoted = text_for_shell(folder);
     if (ok && is_course) {
         char *program = text_for_shell(options->program);
@@ -221,7 +263,7 @@ static int cmd_new(const struct options *options)
     const char *folder = options->name_count > 0 ? options->names[0] : ".";
     if (lab && options->name_count <= 1 && !options->new_host &&
         !options->cxx && !options->new_update && !options->new_protocol &&
-        file_exists(folder, COURSE_FILE)) {
+        !options->dialect.is_typed && file_exists(folder, COURSE_FILE)) {
         return add_to_course(folder, lab);
     }
     bool ok =
@@ -238,7 +280,7 @@ static int cmd_new(const struct options *options)
 }
 
 static const struct option_row option_rows[] = OPT_LIST(
-    OPT_FLAG("--c++", cxx, "start in C++ (docs/cpp.md)"),
+    OPT_FLAG("--c++", cxx, "start in C++ (docs/cpp.md)"), OPT_ALSO(std_option),
     OPT_TEXT("--lab", "LAB", grade.lab,
              "start with this lab instead of Raft. If FOLDER has a lab, add "
              "FOLDER/LAB, as 'make lab' does. In a course, start a lab of your "

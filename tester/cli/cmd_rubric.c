@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "base/assert.h"
 #include "tester/cluster/harness/traits.h"
 #include "tester/run/setup/selection.h"
 #include "tester/util/terminal.h"
@@ -79,6 +80,9 @@ static void print_items(const struct rubric *rubric)
     print_part_totals(rubric);
     printf("%zu items, %" PRIu64 " runs, %.9g points\n", rubric->count, runs,
            points);
+    printf("solutions are compiled as %s or %s\n",
+           dialect_standard(rubric->dialect, false)->name,
+           dialect_standard(rubric->dialect, true)->name);
     if (rubric->safety_cap < 1) {
         printf("a broken safety rule caps the score at %g %%\n",
                100 * rubric->safety_cap);
@@ -110,6 +114,13 @@ static void print_items(const struct rubric *rubric)
     }
 }
 
+/* A file that names no dialect would mean C11. */
+static void print_built_in(const char *text, enum dialect dialect)
+{
+    LAB_ASSERT(text[0] == '{');
+    printf("{\n  \"std\": \"%s\",%s", dialect_words[dialect], text + 1);
+}
+
 static int cmd_rubric(const struct options *given)
 {
     struct options options = *given;
@@ -129,7 +140,7 @@ static int cmd_rubric(const struct options *given)
         putchar('\n');
         json_decref(file);
     } else if (ok && lab) {
-        fputs(rubric_text_of_lab(lab), stdout);
+        print_built_in(rubric_text_of_lab(lab), rubric.dialect);
     } else if (ok) {
         terminal_wrap_stdout(); /* only here: the other forms are JSON */
         print_items(&rubric);
@@ -141,7 +152,7 @@ static int cmd_rubric(const struct options *given)
 static const struct option_row option_rows[] =
     OPT_LIST(OPT_TEXT("--lab", "LAB", grade.lab,
                       "the lab whose rubric is meant, such as raft"),
-             OPT_ALSO(course_option),
+             OPT_ALSO(course_option), OPT_ALSO(std_option),
              OPT_FLAG("--expand", grade.expand,
                       "print one row for each item, with all of its settings"));
 
@@ -152,7 +163,8 @@ const struct command command_rubric = {
              "rubric --course DIR [--lab LAB] [--expand]",
     .about = "Prints a built-in rubric for you to edit, or checks your own and "
              "lists its items. A rubric is JSON (docs/rubrics.md):\n\n"
-             "  {\"title\": \"Elections\", \"seeds\": 20, \"parts\": [\n"
+             "  {\"title\": \"Elections\", \"std\": \"c23\", \"seeds\": 20, "
+             "\"parts\": [\n"
              "    {\"name\": \"2A\", \"tests\": [{\"test\": \"2A\", "
              "\"points\": 5}]}]}",
     .options = option_rows,

@@ -8,10 +8,26 @@
 #include "tester/grade/class/table_text.h"
 #include "tester/run/rubric/course.h"
 
+static bool store_dialect(const struct option_row *row, const char *text,
+                          struct options *options)
+{
+    options->dialect.is_typed = dialect_named(text, &options->dialect.value);
+    if (!options->dialect.is_typed) {
+        complain("%s '%s': must be " DIALECT_CHOICES, row->name, text);
+    }
+    return options->dialect.is_typed;
+}
+
+const struct option_row std_option[] = OPT_LIST(
+    OPT_CUSTOM("--std", "STD", store_dialect,
+               "the dialect: c23 (the default) for C23 and C++23, or c11 for "
+               "C11 and C++20"));
+
 const struct option_row impl_option[] =
     OPT_LIST(OPT_TEXT("--impl", "PATH", impl,
                       "the solution: a .c file, a folder, an archive or a "
-                      "compiled plug-in (default: the reference)"));
+                      "compiled plug-in (default: the reference)"),
+             OPT_ALSO(std_option));
 
 const struct option_row jobs_option[] =
     OPT_LIST(OPT_NUMBER("-j", "N", parallel, 1, OPTIONS_PARALLEL_MAX,
@@ -196,7 +212,7 @@ const struct option_row cage_option[] = OPT_LIST(
              "then read and delete your files"));
 
 const struct option_row terms_options[] = OPT_LIST(
-    OPT_ALSO(rubric_options),
+    OPT_ALSO(rubric_options), OPT_ALSO(std_option),
     OPT_WORD("--points", "classic", classic,
              "grade only the tests that depend on no other part; for Raft, "
              "that is 100 points"),

@@ -56,6 +56,13 @@ static struct worker begin(const struct candidate *candidate, const char *task,
     return worker;
 }
 
+static void add_dialect(const struct candidate *candidate,
+                        struct worker *worker)
+{
+    worker_add(worker, "--std=%s",
+               dialect_words[candidate->terms->rubric.dialect]);
+}
+
 struct worker candidate_worker(const struct candidate *candidate,
                                const char *task, uint64_t spare, bool race,
                                bool state_warns)
@@ -70,6 +77,7 @@ struct worker candidate_worker(const struct candidate *candidate,
         worker.budget = candidate->budget;
     }
     worker_add(&worker, "-j%d", options->parallel);
+    add_dialect(candidate, &worker);
     if (path) {
         worker_add(&worker, "--impl=%s", path);
     }
@@ -243,6 +251,7 @@ static bool compile_files(struct candidate *candidate, struct build *build,
             worker_add(&worker, "./%s", submission->files.at[i].name);
         }
         worker_add(&worker, "-o%s", build->path);
+        add_dialect(candidate, &worker);
         if (race || candidate->terms->options.settings.race) {
             worker_add(&worker, "--race");
         }
@@ -339,6 +348,29 @@ static void note_compiler(const struct candidate *candidate,
     build->built_with = candidate_compiler(submission);
 }
 
+/* Code in the other dialect may be correct work, so the staff decide its score.
+ */
+static void refuse_other_dialect(const struct candidate *candidate,
+                                 struct build *build)
+{
+    enum { ADVICE_BYTES_MAX = 1024 };
+    struct bytes advice;
+    char *mark = text_of("%s" BUILDING_DIALECT_SUFFIX, build->path);
+    if (build->status == GRADE_DOES_NOT_COMPILE && build == &candidate->plain &&
+        file_read(mark, ADVICE_BYTES_MAX, &advice)) {
+        char *way_out = dialect_way_out(candidate->terms->options.dialect);
+        char *messages = build->problem;
+        build->status = GRADE_REFUSED;
+        build->is_other_dialect = true;
+        build->problem =
+            text_of("%s%s\n%s", (const char *)advice.data, way_out, messages);
+        free(messages);
+        free(way_out);
+        bytes_free(&advice);
+    }
+    free(mark);
+}
+
 static bool open_sources(struct candidate *candidate, struct build *build,
                          const char *path)
 {
@@ -362,6 +394,7 @@ static bool open_sources(struct candidate *candidate, struct build *build,
         }
         if (ok) {
             note_compiler(candidate, build, &submission);
+            refuse_other_dialect(candidate, build);
         }
     }
     submission_free(&submission);
@@ -464,6 +497,7 @@ void candidate_restore(struct candidate *candidate, const struct terms *terms,
     snprintf(build->toolchain.library, sizeof(build->toolchain.library), "%s",
              member_text(report, "cxx_library"));
     build->is_uncaged = member_flag(report, "uncaged");
+    build->is_other_dialect = member_flag(report, "other_dialect");
     build->built_with =
         compiler_version_named(member_text(report, "built_with"));
     candidate->race.roles = build->roles;

@@ -17,6 +17,7 @@ struct build {
     unsigned traits;          /* that it declares, of those that excuse it */
     enum grade_status status; /* why it cannot run, if one was given */
     char *problem;            /* then the words of the compiler or loader */
+    bool is_other_dialect;    /* that is why it is refused */
     bool compiled;            /* here, from sources */
     bool is_uncaged;          /* its compiler was */
     struct compiler_version built_with; /* if it was compiled here */

@@ -70,7 +70,7 @@ static bool needs_no_runs(const struct setting *setting, enum setting_place at)
         return setting->traits & KEEPS_RUNS;
     }
     return setting->places == AT_TOP && setting->type != SETTING_SPECIAL &&
-           !(setting->traits & NOT_KEPT);
+           !(setting->traits & (NOT_KEPT | NEEDS_BUILD));
 }
 
 static void copy_edit(json_t *kept, const json_t *before, const json_t *now,

@@ -45,8 +45,8 @@ double terms_budget_s(const struct terms *terms);
 /* The value of --policy for tests. */
 const char *terms_policy(const struct terms *terms);
 
-/* Add "version", "program", "build", "rubric_hash" and "judged" to a report or
- * case. */
+/* Add "version", "program", "build", "rubric_hash", "std" and "judged" to a
+ * report or case. */
 void terms_stamp(const struct terms *terms, json_t *object);
 
 /* With --seal, sign it. */

@@ -30,7 +30,7 @@ sed 's/\braft_make\b/inner_make/' examples/raft/raft.c >"$scratch/sources/raft.c
 for cc in gcc clang; do
     for race in '' --race; do
         holds "$cc${race:+ with $race}: the functions work" env CC=$cc \
-            "$lab" test TestInitialElection2A --seeds 3 --policy mixed $race --impl "$scratch/sources"
+            "$lab" test TestInitialElection2A --seeds 3 --policy mixed $race --std c11 --impl "$scratch/sources"
     done
 done
 facts_end

@@ -154,6 +154,13 @@ gradescope namespaces,landlock "$scratch/headers"
 json_holds "a submission's own header is found" "$results" "$score == 4"
 
 if thorough; then
+    { cat $compact && echo 'void *nothing = nullptr;'; } >"$scratch/newer.c"
+    for lacks in namespaces namespaces,landlock; do
+        gradescope $lacks "$scratch/newer.c"
+        json_holds "without $lacks, code in the other dialect is told so" "$results" \
+            '.score == 0 and (.output | test("compiles only as C23"))'
+    done
+
     mkdir "$scratch/objects"
     cp tests/zoo/objects/raft.cpp "$scratch/objects"
     echo 'int class = sizeof(_Bool); /* only C takes this */' >"$scratch/objects/helper.c"

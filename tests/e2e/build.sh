@@ -26,7 +26,7 @@ run() {
     local status=$1 pattern=$2 got
     shift 2
     rm -f "$scratch"/built/*
-    $way env TMPDIR="$TMPDIR" "${settings[@]}" "$lab" build "$@" \
+    $way env TMPDIR="$TMPDIR" "${settings[@]}" "$lab" build "$@" --std c11 \
         -o "$scratch/built/x.so" >"$out" 2>&1 </dev/null
     got=$?
     [ $got = "$status" ] && grep -qE -- "$pattern" "$out" &&

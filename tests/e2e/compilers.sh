@@ -33,13 +33,14 @@ echo 'int call(void) { return undeclared(); }' >undeclared.c
 echo 'long *other(short *pointer) { return pointer; }' >other.c
 
 check_leniency() {
-    shows 0 'warning: ' build sloppy.c -o x.so
-    shows 0 'warning: ' build sloppy.cpp -o x.so
-    shows 1 'error: .*implicit-function-declaration' build undeclared.c -o x.so
-    shows 1 'error: .*incompatible-pointer-types' build other.c -o x.so
+    shows 0 'warning: ' build sloppy.c -o x.so --std "$1"
+    shows 0 'warning: ' build sloppy.cpp -o x.so --std "$1"
+    shows 1 'error: .*implicit-function-declaration' build undeclared.c -o x.so --std "$1"
+    shows 1 'error: .*incompatible-pointer-types' build other.c -o x.so --std "$1"
 }
-check_leniency
-! thorough || CC=clang CXX=clang++ check_leniency
+check_leniency c23
+check_leniency c11
+! thorough || CC=clang CXX=clang++ check_leniency c11
 
 # ---- The staff's remarks ----
 
@@ -101,7 +102,7 @@ expect 0 '^FROM .*ubuntu:22.04 AS labs$' cat made/.devcontainer/Dockerfile
 expect 0 'Warning: .*gcc 11.*gcc 14' write 2.38 handout --course staff --machines native
 expect 0 '^FROM .*debian:13-slim AS labs$' cat made/.devcontainer/Dockerfile
 
-CC=gcc holds 'a handout without a course' write 2.34 handout --rubrics built-in --labs raft --machines native
+CC=gcc holds 'a handout without a course' write 2.34 handout --rubrics built-in --labs raft --machines native --std c11
 cp "$solution" made/raft
 expect 0 '^Hand in' make -s -C made/raft handin CC=gcc
 has_no Warning
@@ -120,17 +121,18 @@ padded() {
 }
 
 course '"gcc 12"'
-expect 0 'Gradescope is Ubuntu 24.04' write 2.38 autograder --course staff
+expect 0 'Gradescope, choose Ubuntu 24.04' write 2.38 autograder --course staff
+has '^Warning: .*no Ubuntu after 22.04'
 has '^Warning: .*gcc 12'
 json_has made/classroom50.json '.runtime["runs-on"] == "ubuntu-24.04"'
 if exhaustive; then
-    expect 0 'Gradescope is Ubuntu 26.04' write 2.41 autograder --rubrics built-in
+    expect 0 'Gradescope, choose Ubuntu 26.04' write 2.41 autograder --rubrics built-in
     json_has made/classroom50.json '.runtime["runs-on"] == "ubuntu-26.04"'
     expect 2 'glibc 2.100' write 2.100 autograder --rubrics built-in
 fi
 
 expect 0 'debug information' padded 5
-has 'Gradescope is Ubuntu 22.04'
+has 'Gradescope, choose Ubuntu 22.04'
 holds 'the bundle fits' test "$(tar -czf - -C made/classroom50 . | wc -c)" -le $((10 << 20))
 holds 'and still grades' env -C class/passes python3 "$PWD/made/classroom50/autograder.py"
 json_has class/passes/result.json '.score == 5'

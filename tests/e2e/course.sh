@@ -29,7 +29,7 @@ expect 0 '^600 600 $' sh -c 'stat -c %a new/seal.key new/course.json | tr "\n" "
 mkdir -m 755 prepared
 (umask 022 && "$lab" new --course prepared && "$lab" new --course third) >"$out"
 expect 0 '^700 700 $' sh -c 'stat -c %a prepared third | tr "\n" " "'
-holds 'its rubric is the built-in one' diff <("$lab" rubric --course new) <("$lab" rubric "$root/course/labs/raft/rubric.json")
+holds 'its rubric is the built-in one' diff <("$lab" rubric --course new) <("$lab" rubric --lab raft >printed.json && "$lab" rubric printed.json)
 
 # ---- A course is not overlooked ----
 
@@ -79,7 +79,7 @@ if thorough; then
 fi
 
 # A later release may lack a member that a course removes.
-echo '{"format": "raftlab-course/1", "labs": {"raft": {"late_days": null}}}' >new/course.json
+echo '{"format": "raftlab-course/1", "std": "c23", "labs": {"raft": {"late_days": null}}}' >new/course.json
 holds 'null may remove what is not there' diff <("$lab" rubric --course new) <("$lab" rubric --course second)
 
 # A lab's seeds replace the default of a row, but not a number that is fixed. A part's win over both.

@@ -28,7 +28,7 @@ plant() {
 
     mapfile -t sources < <(cd "$draft" && find . -name '*.c' -printf '%P\n' -o -name '*.cpp' -printf '%P\n')
     for kind in lab: lines:--lines; do
-        read -ra flags < <(CC=$compiler CXX=$compiler "$lab" flags $language ${kind#*:})
+        read -ra flags < <(CC=$compiler CXX=$compiler "$lab" flags --std "${std:-c23}" $language ${kind#*:})
         holds "${kind%:*}.so compiles" env -C "$draft" "$compiler" "${flags[@]}" -isystem "$root/course" -O0 -w "${sources[@]}" -o "../${kind%:*}.so"
     done
 }
@@ -201,7 +201,7 @@ a_vector_shows_its_length() {
 clang_shows_the_same_values() {
     thorough || return
     needs clang || return
-    CC=clang plant applies-one-too-many $grown/raft.c
+    std=c11 CC=clang plant applies-one-too-many $grown/raft.c
     crashes TestBasicAgree2B --seed 1
     has 'in at\(\), raft.c: // index is 2'
     gdb_confirms

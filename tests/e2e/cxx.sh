@@ -12,7 +12,7 @@ root=$PWD probes=tests/plugins/cxx/probes.cpp
 export CXX=${CXX:-c++}
 cc=${CC:-cc}
 needs "$CXX" || facts_exit
-read -ra c_flags <<<"$("$lab" flags)"
+read -ra c_flags <<<"$("$lab" flags --std c11)" # a cross compiler may be too old for C23
 read -ra flags <<<"$("$lab" flags --c++) ${CXXFLAGS:-}"
 read -ra race_flags <<<"$("$lab" flags --c++ --race) ${CXXFLAGS:-}"
 

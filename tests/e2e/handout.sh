@@ -16,7 +16,8 @@ kit="$scratch/my labs"
 user=()
 [ "$(id -u)" != 0 ] || user=(setpriv --reuid=65534 --regid=65534 --clear-groups)
 
-handout() { make -s -o plain-kit -o deps handout DEST="$kit" MACHINES=native "$@"; }
+# Its students have the system's own compiler, which may be too old for C23.
+handout() { make -s -o plain-kit -o deps handout DEST="$kit" MACHINES=native STD=c11 "$@"; }
 
 # refuses <message> [options...]: without make, which takes a second to start.
 refuses() { shows 2 "$1" handout "$kit" --machines native "${@:2}"; }
@@ -146,7 +147,7 @@ expect 0 '^ok +headers' student raft doctor
 expect 0 '^Hand in raft/handin/raft.zip$' student raft handin
 has '^compiled: raft.c$'
 echo 'int size = SIZE;' >"$kit/raft/more.c"
-expect 2 'The grader could not compile or load this' student raft handin CFLAGS=-DSIZE=1
+expect 2 'SIZE.* undeclared' student raft handin CFLAGS=-DSIZE=1
 holds 'so there is nothing to upload' test ! -e "$kit/raft/handin"
 rm "$kit/raft/more.c"
 

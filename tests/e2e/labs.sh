@@ -48,7 +48,8 @@ while read -r name part skeleton needs; do
     [ "$needs" = 0 ] || folder+=/$name
     shows 0 "^Begin with: cd $name && make next$" new --lab "$name" "$name"
     holds "$name has its skeleton" cmp "$folder/$skeleton" "$root/course/labs/$name/$skeleton"
-    expect 0 '^Hand in ' make -s -C "$folder" CFLAGS=-Werror handin
+    expect 0 '^Hand in ' make -s -C "$folder" handin
+    has_no 'warning:'
     shows 0 '^[1-9][0-9]* tests, [1-9][0-9.]* points$' list "$part" --lab "$name"
     expect 0 "^tools/grade_reference.sh --lab $name$" make -n -C "$root" -o raftlab grade LAB="$name"
 done <all

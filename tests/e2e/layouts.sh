@@ -14,7 +14,7 @@ cd "$(dirname "$0")/../.." || exit 2
 unset CC CXX MAKEFLAGS MAKELEVEL
 top=$PWD
 
-# The layouts rearrange the system's own compiler, which may be too old to link a handout.
+# The layouts rearrange the system's own compiler, which may be too old for C23, and to link a handout.
 builder=$(command -v cc)
 PATH=/usr/bin:$PATH
 layout_sh=$top/tests/support/layout.sh
@@ -71,9 +71,9 @@ plant_secrets() {
 check_cage() {
     local suffix
     for suffix in c cpp; do
-        expect 0 "compiled in a cage of $1" inside "$lab" build good.$suffix -o x.so
+        expect 0 "compiled in a cage of $1" inside "$lab" build good.$suffix --std c11 -o x.so
         [ $suffix = c ] || thorough || continue
-        expect 1 'does not compile' inside "$lab" build thief.$suffix -o x.so
+        expect 1 'does not compile' inside "$lab" build thief.$suffix --std c11 -o x.so
         counted 'unreadable secrets' "$(grep -c 'Error: file not found' "$out")" ${#secrets[@]}
     done
     ! thorough || expect 0 "compiled in a cage of $1" inside env CXX=clang++ "$lab" build good.cpp --race -o x.so
@@ -96,7 +96,7 @@ check_course() {
         cp handout/raft/handin/raft.zip "class/in_${solution##*.}.zip"
     done
 
-    holds 'a batch' inside "$lab" batch class TestInitialElection2A --seeds 1 --out grades
+    holds 'a batch' inside "$lab" batch class TestInitialElection2A --seeds 1 --std c11 --out grades
     expect 0 '^2$' grep -c ',graded,5,5,' grades/grades.csv
     expect 0 "g\+\+ $(inside c++ -dumpversion)" jq .compiler grades/reports/in_cpp/report.json
 }
@@ -124,35 +124,35 @@ cat >"$layer/usr/bin/bwrap" <<'END'
 exec /usr/bin/real-bwrap "${@/#\/usr\/include//usr/share}"
 END
 chmod +x "$layer/usr/bin/bwrap"
-expect 0 'compiled in a cage of landlock' inside "$lab" build good.c -o x.so
+expect 0 'compiled in a cage of landlock' inside "$lab" build good.c --std c11 -o x.so
 
 # An error in the sources never leads to a weaker cage.
 echo "#include \"$top/raft/raft.h\"" >thief.c
-expect 1 'Permission denied' inside "$lab" build thief.c -o x.so --cage=weak
+expect 1 'Permission denied' inside "$lab" build thief.c --std c11 -o x.so --cage=weak
 
 neither() { "$top/tests/e2e/lacking.sh" landlock "$layout_sh" run "$layer" "${user[@]}" "$lab" "$@"; }
-expect 2 'does not work here' neither build good.c -o x.so
-expect 2 'does not work here' neither test TestInitialElection2A --impl good.c
-expect 0 'compiled in no cage' neither build good.c -o x.so --cage=weak
+expect 2 'does not work here' neither build good.c --std c11 -o x.so
+expect 2 'does not work here' neither test TestInitialElection2A --impl good.c --std c11
+expect 0 'compiled in no cage' neither build good.c --std c11 -o x.so --cage=weak
 has 'warning: .*no cage'
 
 # ---- Other ways to name a compiler ----
 
 mkdir 'my tools' && printf '#!/bin/sh\nexec gcc "$@"\n' >'my tools/cc' && chmod +x 'my tools/cc'
 for name in 'ccache gcc' "$PWD/my tools/cc" './my tools/cc'; do
-    CC=$name shows 0 'compiled in a cage' build good.c -o own.so
+    CC=$name shows 0 'compiled in a cage' build good.c --std c11 -o own.so
 done
 printf '#!/bin/sh\nexec /usr/bin/gcc --sysroot=/nowhere "$@"\n' >'my tools/cc'
-CC='./my tools/cc' shows 2 'does not work here' build good.c -o own.so
+CC='./my tools/cc' shows 2 'does not work here' build good.c --std c11 -o own.so
 cp /usr/bin/false cc
-PATH=.:$PATH shows 0 'compiled in a cage' build good.c -o own.so
-PATH=$PWD:$PATH shows 2 'does not work here' build good.c -o own.so
+PATH=.:$PATH shows 0 'compiled in a cage' build good.c --std c11 -o own.so
+PATH=$PWD:$PATH shows 2 'does not work here' build good.c --std c11 -o own.so
 
 # ---- Submissions among the compiler's headers ----
 
 use_cage bubblewrap
 install -D -m 644 -t "$layer/usr/include/class/ada" good.c
-expect 2 'move /usr/include/class/ada' inside "$lab" build /usr/include/class/ada -o x.so
+expect 2 'move /usr/include/class/ada' inside "$lab" build /usr/include/class/ada --std c11 -o x.so
 
 # ---- The limit on processes ----
 
@@ -174,6 +174,6 @@ for cage in bubblewrap landlock; do
     # A user who is root in a namespace gets no further one, and so no limit.
     [[ $UID == 0 || $cage == bubblewrap ]] || continue
     use_cage $cage
-    expect 0 '^processes: 64$' inside "$lab" build good.c -o x.so
+    expect 0 '^processes: 64$' inside "$lab" build good.c --std c11 -o x.so
 done
 facts_end

@@ -96,7 +96,7 @@ printf '#include <sys/socket.h>\nint probe(void) { return socket(AF_UNIX, SOCK_S
 expect 2 'cannot be simulated: socket' handin
 holds 'so there is nothing to upload' test ! -e h/sample/handin
 echo 'int size = SIZE;' >h/sample/more.c
-expect 2 'could not compile or load this' handin CFLAGS=-DSIZE=1
+expect 2 'SIZE.* undeclared' handin CFLAGS=-DSIZE=1
 rm h/sample/more.c
 "$lab" new --lab lock mine >/dev/null
 CC='cc -O1' expect 0 '^Hand in lock/' make -s -C mine/lock handin

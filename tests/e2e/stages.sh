@@ -53,7 +53,8 @@ at_home() {
     Test*) goals=(test TEST="$3") ;;
     esac
     solve "$1" "$2" &&
-        make -s -C "$kit/$1" CFLAGS=-Werror SEEDS=1 "${goals[@]}" handin
+        make -s -C "$kit/$1" CFLAGS=-Werror SEEDS=1 "${goals[@]}" &&
+        make -s -C "$kit/$1" handin
 }
 
 # matches <all points> <no points> <arguments of grade...>: prints what is wrong

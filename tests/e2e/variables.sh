@@ -133,7 +133,7 @@ expect 1 '^picture: ' timeout 600 "$lab" why TestFailAgree2B "${with[@]/3600/60}
 for compiler in gcc clang; do
     needs $compiler "lines with $compiler" 3 || continue
     CC=$compiler shows 1 "commit_index: 0 -> 1 +bug.c:$(line_of 'rf->commit_index = n;') in advance_commit_index, called at" \
-        why "${failing[@]}" --impl bug.c --var commit_index
+        why "${failing[@]}" --impl bug.c --std c11 --var commit_index
     has "server./Raft.AppendEntries +commit_index: 0 -> 1 +bug.c:$(line_of 'rf->commit_index = commit;') in "
     [ "$(grep -c 'commit_index: ' "$out")" = 6 ]
     fact "and each server has its first value and one change" $?

@@ -16,7 +16,7 @@ line_of() {
 # build_table <name> <C compiler> [C++ compiler]: makes $scratch/NAME.so.
 build_table() {
     local flags cxx_flags
-    read -ra flags < <(CC=$2 "${raftlab[@]}" flags --race)
+    read -ra flags < <(CC=$2 "${raftlab[@]}" flags --std c11 --race)
     "$2" "${flags[@]}" -w -Draft_make=wrapped_make -c -o "$scratch/$1.o" tests/plugins/compact/raft.c || return
     if [ $# = 2 ]; then
         "$2" "${flags[@]}" -w -o "$scratch/$1.so" $table "$scratch/$1.o"

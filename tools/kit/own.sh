@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Prints the folder of a raftlab that also has the tests and labs of a course, and links
 # it first if the user's cache has none for these sources. OWN_TESTS has the patterns of
-# course.json, and OWN_LABS the labs on labapi/ to include. Beside the program are:
+# course.json, and OWN_LABS the labs on labapi/ to include. Their solutions are compiled in the
+# dialect COURSE_STD. Beside the program are:
 #
 #   LAB.so, LAB-race.so   the solutions, along with our references
 #   labs/LAB/LAB.h        the headers, along with ours
@@ -89,7 +90,7 @@ link_program() {
 build_solution() {
     local new=$1 lab=$2 race flags status=0
     for race in '' -race; do
-        flags=$("$new/raftlab" flags ${race:+--race})
+        flags=$("$new/raftlab" flags --std "$COURSE_STD" ${race:+--race})
         read -r -a flags <<<"${flags%% -isystem *}"
         [[ $(compiler --version) == *clang* ]] || flags+=(-ftoplevel-reorder) # see plugin_flags.h
         (cd "$stage" && compiler "${flags[@]}" ${race:+-w} -isystem "$new" "-ffile-prefix-map=$stage=$folder/own" \
@@ -147,7 +148,7 @@ cache=${HOME:-$scratch/none}/.cache
 [[ $cache != "$scratch"/* ]] || fail "set HOME or XDG_CACHE_HOME, where the program of $shown can be kept"
 cache+=/raftlab
 (umask 077 && mkdir -p "$cache") 2>/dev/null || fail "cannot write $cache; set XDG_CACHE_HOME"
-folder=$cache/$({ stat -c '%n %s %y' "$raftlab" "$packed_kit" && cd "$stage" &&
+folder=$cache/$({ stat -c '%n %s %y' "$raftlab" "$packed_kit" && echo "$COURSE_STD" && cd "$stage" &&
     find . -type f -print0 | sort -z | xargs -0 sha256sum; } | sha256sum | cut -c 1-16)
 if [ ! -x "$folder/raftlab" ]; then
     build >&2

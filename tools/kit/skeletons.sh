@@ -19,6 +19,7 @@ copy_lab() {
         [ ! -d "$1/$name" ] || cp -RL --no-preserve=mode "$1/$name" "$work/$name"
         rm -rf "${work:?}/$name/build"
     done
+    [ ! -e "$1/raftlab/std.mk" ] || cp "$1/raftlab/std.mk" "$work/raftlab"
     [ ! -d "$1/raftlab/c++" ] || cp -RL "$1/raftlab/c++" "$work/raftlab"
 }
 

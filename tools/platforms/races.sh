@@ -13,7 +13,7 @@ native=gcc-$($cross/cc -dumpversion)
 # hashes <compiler> <command that runs raftlab...>
 hashes() {
     local flags
-    read -ra flags < <("${@:2}" flags --race)
+    read -ra flags < <("${@:2}" flags --std c11 --race)
     "$1" "${flags[@]}" -o "$scratch/raft.so" raft/*.c
     "${@:2}" test 2A TestFailAgree2B TestPersist12C TestSnapshotBasic2D --race --seed 1 \
         --impl "$scratch/raft.so" | awk '$1 == "pass" { print $2, $NF }' | grep .

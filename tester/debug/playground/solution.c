@@ -20,6 +20,7 @@ static struct options to_build(const struct options *options)
                             .names = &options->impl,
                             .name_count = 1,
                             .grade = options->grade,
+                            .dialect = options->dialect,
                             .own_code = true,
                             .quiet = true};
 }

@@ -30,6 +30,10 @@ static const char *reason_to_rerun(const struct terms *terms, json_t *report,
     if (!member_is(report, "build", terms->build)) {
         return "another build of raftlab graded it";
     }
+    if (dialect_recorded(report) != terms->rubric.dialect) {
+        return text_of("the dialect is now %s",
+                       dialect_words[terms->rubric.dialect]);
+    }
     /* A machine without a compiler can still score the earlier runs. */
     struct compiler_version compiler = candidate_compiler(submission);
     if (compiler.major != 0 &&
@@ -222,10 +226,11 @@ static bool find_reuse(const struct regrading *task, const char *folder,
         return false;
     }
 
-    bool stays_refused =
-        submission.refusal[0] != '\0' && grade_status_of(old) == GRADE_REFUSED;
-    reuse->again =
-        stays_refused ? NULL : reason_to_rerun(terms, old, &submission);
+    /* Code in the other dialect is refused only once it has been compiled. */
+    const char *reason = reason_to_rerun(terms, old, &submission);
+    bool stays_refused = grade_status_of(old) == GRADE_REFUSED &&
+                         (submission.refusal[0] != '\0' || !reason);
+    reuse->again = stays_refused ? NULL : reason;
 
     /* The hash is that of the first choice of files, the account is not. */
     assignment.is_second_try =

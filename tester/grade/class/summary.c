@@ -186,6 +186,10 @@ static char *note_of(const json_t *report)
         text_add(&note, "; %s", line);
         free(line);
     }
+    if (member_flag(report, "other_dialect")) {
+        text_add(&note, "%s%.*s", note ? "; " : "", (int)strcspn(problem, "\n"),
+                 problem);
+    }
     if (note) {
         return note;
     }

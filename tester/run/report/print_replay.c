@@ -91,6 +91,10 @@ static void print_subject(const struct options *options, const char *command,
         fputs(" --course ", to);
         print_word(options->grade.course, to);
     }
+    if (options->dialect.needs_option && !options->grade.course &&
+        options->impl && !text_ends_with(options->impl, ".so")) {
+        fprintf(to, " --std %s", dialect_words[options->dialect.value]);
+    }
     /* Two labs of a course may have tests of the same name, and sources may
      * hold several labs. */
     if (options->grade.lab &&

@@ -172,6 +172,11 @@ static bool check_members(struct course *course)
                 return wrong(course, ".compiler: must be gcc or clang with its "
                                      "major version, such as \"gcc 12\"");
             }
+        } else if (strcmp(key, "std") == 0) {
+            enum dialect dialect;
+            if (!dialect_named(member_text(course->top, key), &dialect)) {
+                return wrong(course, ".std: must be " DIALECT_CHOICES);
+            }
         } else if (strcmp(key, "zone") == 0) {
             if (!is_zone(value)) {
                 return wrong(
@@ -200,12 +205,13 @@ static bool check_members(struct course *course)
             }
         } else if (strcmp(key, "format") != 0 && strcmp(key, "labs") != 0 &&
                    strcmp(key, "note") != 0) {
-            return wrong(course,
-                         ".%s: unknown member; allowed here: format secret "
-                         "labs tests given given_parts seeds_by_lab compiler "
-                         "zone dates encoding columns carry_late_days. A "
-                         "rubric's members go into its lab",
-                         key);
+            return wrong(
+                course,
+                ".%s: unknown member; allowed here: format secret "
+                "labs tests given given_parts seeds_by_lab std compiler "
+                "zone dates encoding columns carry_late_days. A "
+                "rubric's members go into its lab",
+                key);
         }
     }
     return true;

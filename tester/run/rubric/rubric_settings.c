@@ -52,6 +52,8 @@ const struct setting rubric_settings[] = {
     {"secret", AT_TOP, SETTING_TEXT, OF_RUBRIC(secret),
      .traits = HASHED_IN_PLACE | NOT_KEPT},
     {"files", AT_TOP, .type = SETTING_SPECIAL},
+    {"std", AT_TOP, SETTING_WORD, OF_RUBRIC(dialect), .words = dialect_words,
+     .otherwise = DIALECT_UNRECORDED, .traits = NEEDS_BUILD},
     {"stopped_tests", AT_TOP, SETTING_WHOLE, OF_RUBRIC(stopped_tests),
      RANGE(1, 100000), .otherwise = 10, .traits = HASHED_IN_PLACE},
     {"safety_cap", AT_TOP, SETTING_NUMBER, OF_RUBRIC(safety_cap), RANGE(0, 1),

@@ -29,7 +29,8 @@ enum setting_trait {
     HASHED_IN_PLACE = 4, /* it has a fixed place in the hash of 0.8 */
     ALWAYS_EXPANDED = 8, /* --expand writes it even if it has its default */
     OPPOSITE_FOR_SCENARIOS = 16, /* a flag whose default is the other there */
-    NOT_KEPT = 32, /* the rubric that a batch keeps lacks its content */
+    NOT_KEPT = 32,    /* the rubric that a batch keeps lacks its content */
+    NEEDS_BUILD = 64, /* after a change, all code must be compiled again */
 };
 
 struct setting {

@@ -82,6 +82,10 @@ json_t *rubric_expanded(const struct rubric *rubric)
         }
     }
     json_object_del(top, "note");
+    json_object_del(top, "std");
+    if (rubric->dialect != DIALECT_UNRECORDED) {
+        dialect_record(top, rubric->dialect);
+    }
     json_object_set_new(top, "parts", parts);
     if (json_object_get(top, "title")) {
         member_set_text(top, "title", rubric->title);

@@ -3,6 +3,7 @@
 #ifndef TESTER_RUN_SETUP_BUILDING_H
 #define TESTER_RUN_SETUP_BUILDING_H
 
+#include "tester/run/cage/sources.h"
 #include "tester/run/intake/submission.h"
 #include "tester/run/setup/options.h"
 
@@ -27,11 +28,17 @@ int building_run(const struct options *options);
  * and stay there for a debugger. */
 int building_run_in(const struct options *options, const char *scratch);
 
+/* Compile sources that have been chosen, and free them. */
+int building_run_sources(const struct options *options,
+                         struct sources *sources);
+
 /* names[0] is a folder, and the other names are all files that the compiler may
  * read in it. The first `compiled` of them are compiled. If that happens
  * without a cage, it says so by an empty file whose path is that of the output
- * with this suffix. */
+ * with the first suffix. If they compile only in the other dialect, the file
+ * with the second has the advice on that. */
 #define BUILDING_UNCAGED_SUFFIX ".uncaged"
+#define BUILDING_DIALECT_SUFFIX ".dialect"
 int building_run_listed(const struct options *options, size_t compiled);
 
 #endif

@@ -63,7 +63,7 @@ static bool compile_plainly(const struct options *options)
     }
     execl("/bin/sh", "sh", "-c",
           "exec ${CC:-cc} $1 -isystem \"$2\" -o \"$3\" \"$4\"", "sh",
-          plugin_flags(), program_root(), paths.plugin, paths.source,
+          plugin_flags(DIALECT_C11), program_root(), paths.plugin, paths.source,
           (char *)NULL);
     perror("/bin/sh");
     return false;
@@ -76,6 +76,8 @@ static bool compile_as_a_grade(const struct options *options)
                             .names = (const char *[]){paths.source},
                             .name_count = 1,
                             .output_path = paths.plugin,
+                            .dialect.value =
+                                DIALECT_C11, /* any compiler reads it */
                             .own_code = true,
                             .graded = true,
                             .quiet = true};

@@ -21,6 +21,7 @@ enum { RANDOM_BYTES = 32, HEX_BYTES = 2 * RANDOM_BYTES + 1 };
     "  \"format\": \"" COURSE_FORMAT "\",\n"                                   \
     "  \"secret\": \"%.32s\",\n"                                               \
     "  \"seeds_by_lab\": true,\n"                                              \
+    "  \"std\": \"%s\",\n"                                                     \
     "  \"labs\": {\n"                                                          \
     "    \"0-warmup\": {},\n"                                                  \
     "    \"raft\": {}\n"                                                       \
@@ -65,13 +66,13 @@ static bool close_to_others(const char *folder)
     return is_closed;
 }
 
-bool course_start(const char *folder)
+bool course_start(const char *folder, enum dialect dialect)
 {
     char secret[HEX_BYTES], key[HEX_BYTES];
     if (!draw(secret) || !draw(key) || !close_to_others(folder)) {
         return false;
     }
-    char *text = text_of(TEMPLATE, secret);
+    char *text = text_of(TEMPLATE, secret, dialect_words[dialect]);
     const struct {
         const char *name, *text;
     } entries[] = {{COURSE_FILE, text},

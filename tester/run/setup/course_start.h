@@ -3,10 +3,10 @@
 #ifndef TESTER_RUN_SETUP_COURSE_START_H
 #define TESTER_RUN_SETUP_COURSE_START_H
 
-#include <stdbool.h>
+#include "tester/run/cage/dialect.h"
 
 /* Close an empty folder to other accounts, and fill it, with a new secret and
  * key. False: one line was printed, and the folder is empty again. */
-bool course_start(const char *folder);
+bool course_start(const char *folder, enum dialect dialect);
 
 #endif

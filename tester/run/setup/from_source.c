@@ -26,6 +26,7 @@ char *from_source_build(const struct options *options, char **scratch)
                             .names = &options->impl,
                             .name_count = 1,
                             .output_path = plugin,
+                            .dialect = options->dialect,
                             .settings.race = options->settings.race,
                             .lines = options->lines,
                             .weak_cage = options->weak_cage,

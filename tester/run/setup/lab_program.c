@@ -97,6 +97,7 @@ static _Noreturn void execute(const struct course *course, const char *lab,
         words_add(&words, path);
         words_add(&words, program_directory());
         words_add(&words, course->folder);
+        words_add(&words, dialect_words[dialect_recorded(course->top)]);
         words_add(&words, course->own_tests ? course->own_tests : "");
         words_add(&words, labs ? labs : "");
         words_add(&words, lab && !lab_built_in(lab) ? "alone" : "together");

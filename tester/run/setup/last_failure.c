@@ -159,6 +159,7 @@ void last_failure_save(const struct options *options,
                         test->own               ? test->own->lab
                         : options->grade.course ? NULL
                                                 : options->grade.lab);
+        dialect_record(content, options->dialect.value);
         json_object_set_new(content, "code", (json_string)(code));
         json_object_set_new(content, "judge", json_boolean(options->judge));
         json_object_set_new(content, "verify", json_boolean(options->verify));
@@ -221,6 +222,9 @@ static bool take(struct options *options, json_t *content)
     options->names = &name;
     options->name_count = 1;
     options->seed_given = true;
+    if (!options->impl && !options->grade.course) {
+        dialect_recall(&options->dialect, content);
+    }
     options->impl = options->impl || !impl[0] ? options->impl : as_typed(impl);
     options->judge |= member_flag(content, "judge");
     options->verify |= member_flag(content, "verify");

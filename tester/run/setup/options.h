@@ -11,6 +11,7 @@
 #include "tester/cluster/harness/settings.h"
 #include "tester/cluster/scenario/timed/from_options.h"
 #include "tester/run/process/setup_error.h"
+#include "tester/run/setup/dialect_choice.h"
 #include "tester/util/complain.h"
 
 enum {
@@ -54,7 +55,8 @@ struct options {
     bool help;           /* --help: explain the command */
     const char *const *names; /* arguments that are no options; borrowed */
     int name_count;
-    const char *impl; /* as given; NULL: the reference */
+    const char *impl;              /* as given; NULL: the reference */
+    struct dialect_choice dialect; /* a rubric file may still override it */
     bool seed_given, seeds_given;
     uint64_t seed;
     uint64_t seeds;

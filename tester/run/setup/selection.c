@@ -378,5 +378,10 @@ bool selection_rubric(const struct options *options, struct rubric *rubric)
     } else if (!options->grade.expand) {
         rubric_warn(rubric);
     }
-    return read;
+
+    struct dialect_choice choice = options->dialect;
+    if (!path) {
+        rubric->dialect = choice.value;
+    }
+    return read && dialect_impose(&choice, rubric->dialect, path);
 }

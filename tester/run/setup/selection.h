@@ -34,8 +34,8 @@ void selection_keep(const struct options *options, unsigned roles,
 bool selection_names_rubric(const struct options *options);
 
 /* Read --rubric, or the rubric of --lab in --course, or the built-in one of
- * --lab, or those of all labs. False: one line says what is wrong. Free it in
- * any case. */
+ * --lab, or those of all labs. A built-in one gets the dialect of the options.
+ * False: one line says what is wrong. Free it in any case. */
 bool selection_rubric(const struct options *options, struct rubric *rubric);
 
 /* Does this word select any test? Prints nothing. */

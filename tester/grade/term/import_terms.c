@@ -102,6 +102,7 @@ static json_t *rubric_from_course(const struct term *term,
         }
     }
     rubric.count = kept;
+    rubric.dialect = DIALECT_UNRECORDED; /* whatever the course has now */
 
     json_t *expanded =
         kept == json_array_size(tests) ? rubric_expanded(&rubric) : NULL;

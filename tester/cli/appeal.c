@@ -280,6 +280,24 @@ static bool has_same_results(const json_t *kept, const json_t *report)
                  json_object_get(report, "safety_cap"), "reason");
 }
 
+/* The kept report is the team's, so only the seal vouches for a member's score.
+ */
+static bool compare_member(const struct appeal *appeal, const json_t *kept)
+{
+    const struct options *options = &appeal->terms.options;
+    const json_t *row, *rows = json_object_get(appeal->claim, "tests");
+    bool same = options->grade.key || options->grade.public_key;
+    for (size_t i = 0; (row = member_at(kept, "tests", i)); i++) {
+        same &= agree(row, json_array_get(rows, i), "verdict");
+    }
+
+    appeal_say("tests: the same; the score of %.9g has the free days and "
+               "corrections of %s alone",
+               member_number(appeal->claim, "score"),
+               member_text(appeal->claim, "member"));
+    return same;
+}
+
 int appeal_repeat_tests(struct appeal *appeal)
 {
     char *folder = NULL;
@@ -310,7 +328,9 @@ int appeal_repeat_tests(struct appeal *appeal)
         putchar('\n');
         struct likeness same = {compare_stamps(appeal, report), .times = true};
         same.result = has_same_results(kept, report);
-        if (same.result) {
+        if (same.result && json_object_get(appeal->claim, "member")) {
+            same.result = compare_member(appeal, kept);
+        } else if (same.result) {
             appeal_say("tests: the same; lateness and corrections are those of "
                        "%s/report.json",
                        folder);

@@ -82,8 +82,9 @@ extern const struct option_row impl_option[], jobs_option[], color_option[],
     state_option[], branch_option[], check_options[], run_options[],
     watch_options[], report_options[], suite_options[], story_options[],
     page_options[], spare_option[], lines_option[], course_option[],
-    own_tests_option[], rubric_options[], cage_option[], terms_options[],
-    std_option[], records_options[], class_options[], fault_options[];
+    own_tests_option[], rubric_options[], cage_option[], deadline_option[],
+    terms_options[], std_option[], records_options[], class_options[],
+    fault_options[];
 extern const char about_names[], about_verdicts[], about_faults[];
 
 /* Has the command line an option that chooses tests, or says how they run? */

@@ -79,7 +79,7 @@ static const struct option_row option_rows[] = OPT_LIST(
         "see. Only the files of an earlier grade are replaced. Without this, "
         "the report is report.json",
         .alias = "--out"),
-    OPT_ALSO(records_options),
+    OPT_ALSO(deadline_option), OPT_ALSO(records_options),
     OPT_TEXT("--seal", "KEY", grade.key,
              "sign reports and cases with this file of 32 random bytes"),
     OPT_FLAG("--no-judge", unjudged,

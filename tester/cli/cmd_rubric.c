@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "tester/cluster/harness/traits.h"
+#include "tester/grade/due_tests.h"
 #include "tester/run/setup/selection.h"
 #include "tester/util/terminal.h"
 #include "tester/util/text.h"
@@ -41,45 +42,8 @@ static void print_visibility(const struct item *item, enum visibility shown)
     }
 }
 
-static void print_items(const struct rubric *rubric)
+static void print_settings(const struct rubric *rubric)
 {
-    double points = 0;
-    uint64_t runs = 0;
-    bool hides = false;
-    enum visibility *shown = rubric_shown(rubric);
-    printf("%-11s %6s %9s %-8s %s\n", "part", "points", "must pass", "feedback",
-           "item");
-    for (size_t i = 0; i < rubric->count; i++) {
-        const struct item *item = &rubric->items[i];
-        printf("%-11s %6g %5" PRIu64 "/%-3" PRIu64 " %-8s %s", item->part,
-               item->points, item_quota(item, item_runs(item)), item_runs(item),
-               feedback_words[item->feedback], item->name);
-        if (item->gate) {
-            printf(", gate of %s", item->part);
-        }
-        if (item->partial_credit) {
-            fputs(", partial credit", stdout);
-        }
-        if (!item->state_warns) {
-            fputs(", lab_state() can fail it", stdout);
-        }
-        if (item->needs) {
-            printf(", needs %s", item->needs);
-        }
-        print_visibility(item, shown[i]);
-        if (item->deadline) {
-            printf(", due %s, %g %% off per day",
-                   timestamp_text(item->deadline), 100 * item->late_penalty);
-        }
-        putchar('\n');
-        points += item->points;
-        runs += item_runs(item);
-        hides |= !item_is_open(item);
-    }
-    free(shown);
-    print_part_totals(rubric);
-    printf("%zu items, %" PRIu64 " runs, %.9g points\n", rubric->count, runs,
-           points);
     printf("solutions are compiled as %s or %s\n",
            dialect_standard(rubric->dialect, false)->name,
            dialect_standard(rubric->dialect, true)->name);
@@ -108,6 +72,51 @@ static void print_items(const struct rubric *rubric)
     if (!rubric->reference_raft) {
         puts("a service must run on the submission's own Raft");
     }
+}
+
+static void print_items(const struct rubric *rubric)
+{
+    double points = 0;
+    uint64_t runs = 0;
+    bool hides = false;
+    enum visibility *shown = rubric_shown(rubric);
+    printf("%-11s %6s %9s %-8s %s\n", "part", "points", "must pass", "feedback",
+           "item");
+    for (size_t i = 0; i < rubric->count; i++) {
+        const struct item *item = &rubric->items[i];
+        printf("%-11s %6g %5" PRIu64 "/%-3" PRIu64 " %-8s %s", item->part,
+               item->points, item_quota(item, item_runs(item)), item_runs(item),
+               feedback_words[item->feedback], item->name);
+        if (item->gate) {
+            printf(", gate of %s", item->part);
+        }
+        if (item->prerequisite) {
+            fputs(", only a prerequisite", stdout);
+        }
+        if (item->partial_credit) {
+            fputs(", partial credit", stdout);
+        }
+        if (!item->state_warns) {
+            fputs(", lab_state() can fail it", stdout);
+        }
+        if (item->needs) {
+            printf(", needs %s", item->needs);
+        }
+        print_visibility(item, shown[i]);
+        if (item->deadline) {
+            printf(", due %s, %g %% off per day",
+                   timestamp_text(item->deadline), 100 * item->late_penalty);
+        }
+        putchar('\n');
+        points += item->points;
+        runs += item_runs(item);
+        hides |= !item_is_open(item);
+    }
+    free(shown);
+    print_part_totals(rubric);
+    printf("%zu items, %" PRIu64 " runs, %.9g points\n", rubric->count, runs,
+           points);
+    print_settings(rubric);
     if (hides && !rubric->secret) {
         puts("without a \"secret\", hidden tests have the seeds of visible "
              "ones");
@@ -133,8 +142,11 @@ static int cmd_rubric(const struct options *given)
         return STATUS_USAGE;
     }
     options.grade.rubric = named ? NULL : options.names[0];
-    bool ok = selection_rubric(&options, &rubric);
-    if (ok && (options.grade.expand || (lab && !rubric_text_of_lab(lab)))) {
+    bool ok =
+        selection_rubric(&options, &rubric) &&
+        (!options.grade.due_parts || due_tests_keep_parts(&rubric, &options));
+    if (ok && (options.grade.expand || (lab && (options.grade.due_parts ||
+                                                !rubric_text_of_lab(lab))))) {
         json_t *file = rubric_expanded(&rubric);
         json_dumpf(file, stdout, JSON_INDENT(2));
         putchar('\n');
@@ -149,12 +161,12 @@ static int cmd_rubric(const struct options *given)
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }
 
-static const struct option_row option_rows[] =
-    OPT_LIST(OPT_TEXT("--lab", "LAB", grade.lab,
-                      "the lab whose rubric is meant, such as raft"),
-             OPT_ALSO(course_option), OPT_ALSO(std_option),
-             OPT_FLAG("--expand", grade.expand,
-                      "print one row for each item, with all of its settings"));
+static const struct option_row option_rows[] = OPT_LIST(
+    OPT_TEXT("--lab", "LAB", grade.lab,
+             "the lab whose rubric is meant, such as raft"),
+    OPT_ALSO(course_option), OPT_ALSO(std_option), OPT_ALSO(deadline_option),
+    OPT_FLAG("--expand", grade.expand,
+             "print one row for each item, with all of its settings"));
 
 const struct command command_rubric = {
     .summary = "print a built-in rubric, or check your own",

@@ -14,12 +14,14 @@
 
 #include "tester/grade/class/table_text.h"
 #include "tester/grade/term/announce.h"
+#include "tester/grade/term/conversion.h"
 #include "tester/grade/term/decisions.h"
 #include "tester/grade/term/due_terms.h"
 #include "tester/grade/term/import.h"
 #include "tester/grade/term/intake.h"
 #include "tester/grade/term/lab.h"
 #include "tester/grade/term/publish.h"
+#include "tester/grade/term/term_table.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/labs.h"
 #include "tester/run/setup/interrupt.h"
@@ -33,7 +35,7 @@
 #define STEP_VARIABLE "RAFTLAB_TERM_STEP"
 #define SCRATCH       ".raftlab-term"
 
-enum lab_step { IMPORT, INTAKE, GRADE, STEPS };
+enum lab_step { IMPORT, CONVERT, INTAKE, GRADE, STEPS };
 
 /* ---- One step of one lab --------------------------------------------------*/
 
@@ -51,8 +53,11 @@ static bool warn_of_rubric(const struct term *term, const char *lab)
 static int run_step(const struct options *options, enum lab_step step,
                     const char *lab, const char *scratch)
 {
-    static bool (*const steps[STEPS])(const struct term *, const char *) = {
-        [IMPORT] = import_lab, [INTAKE] = intake_lab, [GRADE] = lab_grade};
+    static bool (*const steps[STEPS])(const struct term *,
+                                      const char *) = {[IMPORT] = import_lab,
+                                                       [CONVERT] = lab_grade,
+                                                       [INTAKE] = intake_lab,
+                                                       [GRADE] = lab_grade};
     if (!lab_program_enter(
             (struct subject){options->grade.course, .lab = lab})) {
         return STATUS_USAGE;
@@ -60,10 +65,19 @@ static int run_step(const struct options *options, enum lab_step step,
     unsetenv(STEP_VARIABLE);
     labs_learn_skeletons(options->grade.course);
 
+    /* The conversion is a silent preview of what the record alone gives. */
+    struct options own = *options;
+    own.grade.check |= step == CONVERT;
+    own.term.rerun = step == CONVERT ? NULL : own.term.rerun;
+
     struct term term;
-    bool ok = term_open(&term, options, scratch) &&
-              (step != GRADE || warn_of_rubric(&term, lab)) &&
-              steps[step](&term, lab);
+    bool ok = term_open(&term, &own, scratch);
+    if (ok && step == CONVERT) {
+        term_begin_conversion(&term);
+        ok = freopen("/dev/null", "w", stdout) != NULL;
+    }
+    ok = ok && (step != GRADE || warn_of_rubric(&term, lab)) &&
+         steps[step](&term, lab);
     term_close(&term);
     return ok                   ? STATUS_PASSED
            : *interrupt_watch() ? STATUS_INTERRUPTED
@@ -213,6 +227,21 @@ static bool has_uploads(const struct term *term)
     return has;
 }
 
+static bool convert(const struct term *term)
+{
+    if (!conversion_is_pending(term)) {
+        return true;
+    }
+
+    json_t *labs = json_object();
+    for (size_t i = 0; i < term->count; i++) {
+        if (term->dues[i].recorded) {
+            json_object_set_new(labs, term->dues[i].lab, json_true());
+        }
+    }
+    return for_labs(term, CONVERT, labs) && conversion_finish(term);
+}
+
 static int conclude(const struct term *term)
 {
     double not_graded = 0;
@@ -227,7 +256,7 @@ static int conclude(const struct term *term)
         puts("this was a preview, so nothing has changed");
     } else {
         publish_withdraw_others(term);
-        if (!announce(term)) {
+        if (!term_table_write(term) || !announce(term)) {
             return STATUS_USAGE;
         }
     }
@@ -245,8 +274,8 @@ static int grade_term(const struct options *options, const char *scratch)
     struct term term;
     bool ok = term_open(&term, options, scratch) && check_settings(&term) &&
               has_uploads(&term) && publish_is_possible(&term) &&
-              decisions_check(&term) &&
-              for_labs(&term, INTAKE, labs_of(&term, true)) &&
+              term_table_is_possible(&term) && decisions_check(&term) &&
+              convert(&term) && for_labs(&term, INTAKE, labs_of(&term, true)) &&
               for_labs(&term, GRADE, labs_of(&term, false));
 
     int status = ok ? conclude(&term) : STATUS_USAGE;
@@ -338,8 +367,8 @@ const struct command command_term = {
         "A folder in uploads has the name of the part or the lab that is due. "
         "It "
         "holds the download, and perhaps book.csv, times.csv and teams.csv. "
-        "The "
-        "term keeps all that it needs in COURSE/record.\n\n"
+        "Each deadline scores only its own tests, and grades/term.csv shows "
+        "them all. The term keeps all that it needs in COURSE/record.\n\n"
         "The exit status is 0 if every upload has a score, and 2 otherwise.",
     .options = option_rows,
     .defaults = {.mixed = true, .sources_only = true},

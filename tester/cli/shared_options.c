@@ -211,6 +211,11 @@ const struct option_row cage_option[] = OPT_LIST(
              "grade even where no sandbox is available; the submission can "
              "then read and delete your files"));
 
+const struct option_row deadline_option[] = OPT_LIST(
+    OPT_TEXT("--deadline", "PARTS", grade.due_parts,
+             "take exactly the tests that earn points at a deadline for these "
+             "parts, such as 2B or '2A 2B', and the gates that they need"));
+
 const struct option_row terms_options[] = OPT_LIST(
     OPT_ALSO(rubric_options), OPT_ALSO(std_option),
     OPT_WORD("--points", "classic", classic,

@@ -54,6 +54,9 @@ enum cap_reason cap_reason_of(const struct sheet *sheet,
                               const struct mark *mark)
 {
     const struct rubric *rubric = sheet->rubric;
+    if (mark->item->prerequisite) {
+        return CAP_NONE;
+    }
     if (mark->capping.unsafe > 0) {
         return CAP_UNSAFE;
     }

@@ -14,7 +14,8 @@ enum { USUAL_EXCUSES = 2 };
 static bool wants_excuse(const struct mark *mark)
 {
     return mark->state == MARK_NOT_APPLICABLE && !mark->blocker &&
-           mark->item->kind != ITEM_SEARCH && !mark_has_test_fault(mark);
+           mark->item->kind != ITEM_SEARCH && !mark->item->prerequisite &&
+           !mark_has_test_fault(mark);
 }
 
 static bool is_cheaper(const struct item *a, const struct item *b)

@@ -25,6 +25,10 @@ json_t *feedback_in_stages(const struct sheet *sheet, const json_t *report);
 /* Lines about the whole submission, for the caller to free. */
 char *feedback_summary(const json_t *report);
 
+/* Likewise, all that is said to somebody for whom no test has run, given a
+ * report with only "title", "max_score", "problem" and their corrections. */
+char *feedback_of_absence(const json_t *report);
+
 /* Likewise, all that is said about a refused submission. */
 char *feedback_of_refusal(const json_t *report);
 

@@ -5,32 +5,32 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/grade/due_tests.h"
 #include "tester/grade/points.h"
 #include "tester/grade/sheet.h"
 #include "tester/util/text.h"
 
-static bool is_further(const struct item *item, const char *part)
+static const char *home_of(const struct rubric *rubric, const struct item *item)
 {
-    return !item->is_basic && item->needs && strcmp(item->needs, part) == 0;
+    return due_home(rubric, item, (struct word_list){NULL, 0})->part;
 }
 
-/* An item stays in its own part if the grade lacks the one that it needs, whose
- * total would then be wrong. So does a check for races that would be the only
- * further test of that part, since its name says more. */
-static bool joins_needed(const struct rubric *rubric, const struct item *item)
+/* A check for races that would be the only further test of a part stays in its
+ * own, since that name says more. So does an item whose part earns nothing in
+ * this grade, and would then show a wrong total. */
+static bool joins_home(const struct rubric *rubric, const struct item *item)
 {
-    if (!item->needs || item->is_basic) {
-        return false;
-    }
-
-    bool has_part = false, has_further = false;
+    const char *home = home_of(rubric, item);
+    bool has_part = false, has_further = item->kind != ITEM_RACES;
     for (size_t i = 0; i < rubric->count; i++) {
         const struct item *other = &rubric->items[i];
-        has_part |= strcmp(other->part, item->needs) == 0;
-        has_further |=
-            other->kind != ITEM_RACES && is_further(other, item->needs);
+        bool is_in_home = strcmp(other->part, home) == 0;
+        has_part |= is_in_home && !other->prerequisite;
+        has_further =
+            has_further || (other->kind != ITEM_RACES && !is_in_home &&
+                            strcmp(home_of(rubric, other), home) == 0);
     }
-    return has_part && has_further;
+    return has_part && has_further && strcmp(item->part, home) != 0;
 }
 
 static void add_row(json_t *sum, const json_t *row)
@@ -60,8 +60,12 @@ json_t *part_totals(const struct rubric *rubric, const json_t *report)
         const json_t *row = member_at(report, "tests", i);
         LAB_ASSERT(member_is(row, "name", item->name));
 
-        bool joins = joins_needed(rubric, item);
-        const char *name = joins ? item->needs : item->part;
+        if (item->prerequisite) {
+            continue;
+        }
+
+        bool joins = joins_home(rubric, item);
+        const char *name = joins ? home_of(rubric, item) : item->part;
         if (!element_with(parts, "name", name)) {
             json_array_append_new(
                 parts, json_pack("{s:s, s:{}}", "name", name, "basic"));

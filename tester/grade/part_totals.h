@@ -2,8 +2,8 @@
  * Layer: tester/grade. Thread-safe; nothing blocks.
  *
  * A rubric groups its further tests by kind, such as "strict", but a student
- * works part by part. So each of them counts under the part that it needs,
- * which is also the part that selects it. */
+ * works part by part. So each of them counts under the part at whose
+ * deadline it earns its points (due_tests.h). */
 #ifndef TESTER_GRADE_PART_TOTALS_H
 #define TESTER_GRADE_PART_TOTALS_H
 

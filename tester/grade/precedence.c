@@ -13,6 +13,7 @@
 /* The items that no task has reached yet, in the order of the registry, in
  * which a task runs them. */
 struct waiting {
+    const struct rubric *rubric;
     struct item **items; /* NULL once it has its number */
     size_t count, numbered;
 };
@@ -22,6 +23,7 @@ static struct waiting waiting_in(struct rubric *rubric)
     size_t count;
     const struct lab_test *const *tests = lab_tests(&count);
     struct waiting waiting = {
+        .rubric = rubric,
         .items = lab_xcalloc(count + 1, sizeof(struct item *))};
 
     for (size_t i = 0; i < count; i++) {
@@ -46,14 +48,14 @@ static bool has_test(const struct rubric *rubric, const json_t *task,
     return false;
 }
 
-static void number_tasks(const struct rubric *rubric, const json_t *lab,
-                         struct waiting *waiting)
+static void number_tasks(const json_t *lab, void *context)
 {
+    struct waiting *waiting = context;
     const json_t *task;
     for (size_t k = 0; (task = member_at(lab, "steps", k)); k++) {
         for (size_t i = 0; i < waiting->count; i++) {
             struct item *item = waiting->items[i];
-            if (item && has_test(rubric, task, item->tests[0])) {
+            if (item && has_test(waiting->rubric, task, item->tests[0])) {
                 item->next_order = ++waiting->numbered;
                 waiting->items[i] = NULL;
             }
@@ -61,15 +63,19 @@ static void number_tasks(const struct rubric *rubric, const json_t *lab,
     }
 }
 
-static void mark_basic(struct rubric *rubric, const json_t *lab)
+static void mark_basic(const json_t *lab, void *context)
 {
+    struct rubric *rubric = context;
     for (size_t i = 0; i < rubric->count; i++) {
         struct item *item = &rubric->items[i];
         item->is_basic |= description_has(lab, "parts", item->part);
     }
 }
 
-void precedence_assign(struct rubric *rubric, const struct options *options)
+/* Call the function for the lab that the options name, or for all shipped ones.
+ */
+static void for_labs(const struct options *options,
+                     void (*visit)(const json_t *lab, void *), void *context)
 {
     struct course course = {.folder = NULL};
     const char *name = options->grade.lab;
@@ -79,18 +85,28 @@ void precedence_assign(struct rubric *rubric, const struct options *options)
                    : NULL;
     }
 
-    struct waiting waiting = waiting_in(rubric);
     json_t *lab = name ? course_description(&course, name) : NULL;
-    number_tasks(rubric, lab, &waiting);
-    mark_basic(rubric, lab);
+    if (lab) {
+        visit(lab, context);
+    }
     for (size_t i = 0; !lab && shipped_lab_at(i); i++) {
-        number_tasks(rubric, shipped_lab_at(i), &waiting);
-        mark_basic(rubric, shipped_lab_at(i));
+        visit(shipped_lab_at(i), context);
     }
 
-    free(waiting.items);
     json_decref(lab);
     course_free(&course);
+}
+
+void precedence_mark_basic(struct rubric *rubric, const struct options *options)
+{
+    for_labs(options, mark_basic, rubric);
+}
+
+void precedence_assign(struct rubric *rubric, const struct options *options)
+{
+    struct waiting waiting = waiting_in(rubric);
+    for_labs(options, number_tasks, &waiting);
+    free(waiting.items);
 }
 
 bool precedence_prefers(const json_t *row, const json_t *other)

@@ -10,10 +10,12 @@
 #include "tester/run/rubric/rubric.h"
 #include "tester/run/setup/options.h"
 
-/* Set `next_order` and `is_basic` of each item from the lab that the options
- * name, or else from all shipped labs. Blocks on the course's files, prints
- * nothing, and is not thread-safe. */
+/* Set `next_order`, or `is_basic`, of each item from the lab that the options
+ * name, or else from all shipped labs. Both block on the course's files, print
+ * nothing, and are not thread-safe. */
 void precedence_assign(struct rubric *rubric, const struct options *options);
+void precedence_mark_basic(struct rubric *rubric,
+                           const struct options *options);
 
 /* Does the first row of a report represent a group better than the second? If
  * neither does, the order of the rubric decides. */

@@ -46,8 +46,7 @@ static const struct kind {
     [REMARK_ABOVE_MAXIMUM] = {"above-maximum", TOPIC_CHECK, FOR_STAFF,
                               AS_LABEL},
     [REMARK_OWN_SCORE] = {"own-score", TOPIC_CHECK, FOR_STAFF, UNNAMED},
-    [REMARK_PASSED_LATER] = {"passed-later", TOPIC_CHECK, FOR_STAFF,
-                             AS_SUBJECT},
+    [REMARK_NO_SUM] = {"no-sum", TOPIC_CHECK, FOR_STAFF, UNNAMED},
     [REMARK_FAULTY_TEST] = {"faulty-test", TOPIC_CHECK, FOR_STAFF, UNNAMED},
 
     [REMARK_NEWER_TESTS] = {"newer-tests", TOPIC_CHECK, WARNING, UNNAMED},

@@ -29,7 +29,7 @@ enum remark_kind {
     REMARK_NO_CAGE,
     REMARK_ABOVE_MAXIMUM,
     REMARK_OWN_SCORE,
-    REMARK_PASSED_LATER,
+    REMARK_NO_SUM,
     REMARK_FAULTY_TEST,
 
     /* About the difference from the last batch that finished. */

@@ -89,6 +89,9 @@ json_t *mark_row(const struct mark *mark)
     if (item->gate) {
         json_object_set_new(row, "gate", json_true());
     }
+    if (item->prerequisite) {
+        json_object_set_new(row, "prerequisite", json_true());
+    }
     if (item->next_order > 0) {
         member_set_number(row, "next_order", (double)item->next_order);
     }
@@ -133,8 +136,8 @@ void mark_restore(struct mark *mark, const json_t *row)
 {
     /* mark_row() replaces the others, but does not always write these. */
     static const char *const derived[] = {
-        "belongs_to",     "blocked_by", "why",       "late_share",
-        "partial_points", "gate",       "next_order"};
+        "belongs_to",     "blocked_by", "why",        "late_share",
+        "partial_points", "gate",       "next_order", "prerequisite"};
     json_object_update(mark->details, (json_t *)row);
     for (size_t i = 0; i < sizeof(derived) / sizeof(derived[0]); i++) {
         json_object_del(mark->details, derived[i]);
@@ -171,8 +174,8 @@ static double apply_cap(const struct sheet *sheet, json_t *report)
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         const struct mark *mark = &sheet->marks[i];
         enum cap_reason own = cap_reason_of(sheet, mark);
-        best += mark->possible * fmax(0, 1 - sheet->late[i].unavoidable_days *
-                                                 mark->item->late_penalty);
+        best +=
+            mark->possible * (1 - lateness_loss(&sheet->late[i], mark->item));
         if (own > reason ||
             (own == reason && mark->item->feedback > worst->item->feedback)) {
             worst = mark;
@@ -250,16 +253,15 @@ static void add_standing(const struct sheet *sheet, json_t *report)
 {
     const json_t *standing = sheet->standing;
     const json_t *parts = json_object_get(report, "parts");
-    const json_t *counted = standing_late_days(standing);
-    double days =
-        counted ? json_number_value(counted) : (double)sheet->rubric->late_days;
     add_time(report, standing_get(standing, "submitted", ""));
     for (size_t i = 0; i < json_array_size(parts); i++) {
         json_t *part = json_array_get(parts, i);
-        add_time(part, lateness_time_of_part(standing, sheet->rubric,
-                                             member_text(part, "name")));
+        add_time(part, standing_get(standing, "submitted",
+                                    member_text(part, "name")));
     }
-    if (counted || days > 0) {
+
+    int days = standing_late_days(standing, sheet->rubric);
+    if (days != NO_LATE_DAYS) {
         member_set_number(report, "late_days_used",
                           days - sheet->late_days_left);
         member_set_number(report, "late_days_left", sheet->late_days_left);
@@ -326,9 +328,11 @@ static json_t *report_of_marks(const struct sheet *sheet)
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         const struct mark *mark = &sheet->marks[i];
         json_array_append_new(tests, mark_row(mark));
-        json_t *part = part_named(parts, mark->item->part);
-        add_mark(part, mark);
-        set_earned(part, earned_in(sheet, mark->item->part));
+        if (!mark->item->prerequisite) {
+            json_t *part = part_named(parts, mark->item->part);
+            add_mark(part, mark);
+            set_earned(part, earned_in(sheet, mark->item->part));
+        }
         add_mark(report, mark);
         add_unexplained(report, mark);
         if (item_runs_on_raft(mark->item)) {
@@ -336,10 +340,6 @@ static json_t *report_of_marks(const struct sheet *sheet)
         }
         if (mark->item->deadline != 0 && sheet->late[i].submitted == 0) {
             json_object_set_new(report, "deadlines_ignored", json_true());
-        }
-        if (sheet->late[i].repaired == REPAIRED_NOW &&
-            mark->state == MARK_PASS && mark->holds) {
-            add(report, "passed_later", 1);
         }
     }
     set_earned(report, earned_in(sheet, NULL));
@@ -386,10 +386,9 @@ json_t *sheet_report(const struct sheet *sheet)
     json_t *report = report_of_marks(sheet);
     member_set_text(report, "title", sheet->rubric->title);
     add_standing(sheet, report);
-    if (json_object_get(sheet->standing, "corrections")) {
-        standing_correct_with(sheet->standing, report,
-                              score_of_unsettled(sheet));
-    }
+    bool is_corrected = json_object_get(sheet->standing, "corrections");
+    standing_correct_with(sheet->standing, report,
+                          is_corrected ? score_of_unsettled(sheet) : 0);
     return report;
 }
 

@@ -44,6 +44,23 @@ void standing_set(json_t *standing, const char *member, const char *part,
     member_set_number(json_object_get(standing, member), part, (double)value);
 }
 
+struct extension standing_extension(const json_t *standing)
+{
+    return (struct extension){standing_get(standing, "until", ""),
+                              standing_get(standing, "extra_days", "")};
+}
+
+void standing_extend(json_t *standing, struct extension extension)
+{
+    struct extension old = standing_extension(standing);
+    if (extension.until > old.until) {
+        standing_set(standing, "until", "", extension.until);
+    }
+    if (extension.extra_days > old.extra_days) {
+        standing_set(standing, "extra_days", "", extension.extra_days);
+    }
+}
+
 const struct item *standing_due_with(const struct rubric *rubric,
                                      const struct item *item)
 {
@@ -57,15 +74,12 @@ const struct item *standing_due_with(const struct rubric *rubric,
     return NULL;
 }
 
-const json_t *standing_late_days(const json_t *standing)
+int standing_late_days(const json_t *standing, const struct rubric *rubric)
 {
-    const json_t *days = json_object_get(standing, "late_days");
-    size_t count = json_array_size(json_object_get(standing, "uploads"));
-    while (!days && count-- > 0) {
-        days =
-            json_object_get(member_at(standing, "uploads", count), "late_days");
+    if (json_object_get(standing, "late_days")) {
+        return (int)member_number(standing, "late_days");
     }
-    return days;
+    return rubric->late_days > 0 ? (int)rubric->late_days : NO_LATE_DAYS;
 }
 
 json_t *standing_tests_of_part(const struct rubric *rubric, const char *part)
@@ -134,28 +148,23 @@ static json_t *listed_corrections(const json_t *standing)
 void standing_correct_with(const json_t *standing, json_t *report,
                            double of_unsettled)
 {
+    members_copy(report, standing, (const char *[]){"difference", NULL});
+    if (!json_object_get(standing, "corrections")) {
+        return;
+    }
+
     double added = 0, of_parts = 0;
-    bool settles_part = false,
-         has_score = json_object_get(report, "score") != NULL;
-    bool is_decided_here = false;
+    bool settles_part = false;
     const json_t *correction;
     for (size_t i = 0; (correction = member_at(standing, "corrections", i));
          i++) {
-        bool is_own = !member_flag(correction, "inherited");
-        bool is_score = json_object_get(correction, "score") != NULL;
         added += member_number(correction, "points");
         of_parts += member_number(correction, "score");
-        settles_part |= is_score;
-        has_score |= is_score && is_own;
-        is_decided_here |= is_own;
+        settles_part |= json_object_get(correction, "score") != NULL;
     }
 
-    /* What was decided about an earlier upload does not settle this one. */
-    if (has_score || is_decided_here) {
-        json_object_set_new(report, "corrections",
-                            listed_corrections(standing));
-    }
-    if (!has_score || !json_object_get(standing, "corrections")) {
+    json_object_set_new(report, "corrections", listed_corrections(standing));
+    if (!settles_part && !json_object_get(report, "score")) {
         return;
     }
 

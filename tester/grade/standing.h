@@ -9,8 +9,8 @@
 /* In place of a time: the platform only says that it was not late. */
 enum { STANDING_ON_TIME = 1 };
 
-/* In place of a part: the tests that are due with one upload. */
-#define STANDING_DUE "/due"
+/* In place of a number of free late days: the course grants none. */
+enum { NO_LATE_DAYS = -1 };
 
 /* A standing is a JSON object, so that it can be hashed. All of its members are
  * optional, and NULL is an empty one.
@@ -24,21 +24,10 @@ enum { STANDING_ON_TIME = 1 };
  *     deadline     the one that this upload is for; else the rubric's last
  *     late_days    the free late days that it has, in place of the rubric's
  *     corrections  a list; each has a "reason", and "points", "score" or
- *                  "accept". It may have a "part", and then be "inherited". Its
- *                  set of "tests" says what a score replaces; without one, that
- *                  is the part and what is due with it, as before 0.10
- *     uploads      a list with one for each earlier deadline of the term
- *     teams        a list with one for each team that this person has joined:
- *                  the "uploads" as they count for that team, and the number
- *                  of the "last" upload that the team has made together
- *
- * An earlier upload has the members from "submitted" to "late_days" that its
- * own deadline gave it, except for "zone", and these:
- *
- *     handed_in    true, unless that deadline had nothing from these people
- *     due, passed  objects with true for each item that it was the upload for,
- *                  and for each that it passed
- *     shares       for each item with partial credit, its share of the points
+ *                  "accept". It may have a "part". Its set of "tests" says what
+ *                  a score replaces; without one, that is the part and what is
+ *                  due with it, as before 0.10
+ *     difference   what the person's sum has from term/conversion.h
  */
 
 /* What makes a grade provisional until the staff accept it. */
@@ -63,13 +52,22 @@ time_t standing_get(const json_t *standing, const char *member,
 void standing_set(json_t *standing, const char *member, const char *part,
                   time_t value);
 
+/* What the staff have granted for all parts; 0: nothing. */
+struct extension {
+    time_t until, extra_days; /* as those members */
+};
+struct extension standing_extension(const json_t *standing);
+
+/* Of each kind, the longer extension counts. */
+void standing_extend(json_t *standing, struct extension extension);
+
 /* An item of the part that this one needs, if both are due together; or NULL.
  * The times and extensions of that part then apply to this item, too. */
 const struct item *standing_due_with(const struct rubric *rubric,
                                      const struct item *item);
 
-/* The latest "late_days" of the term, borrowed. NULL: the rubric's apply. */
-const json_t *standing_late_days(const json_t *standing);
+/* The free days that the upload may spend, or NO_LATE_DAYS. */
+int standing_late_days(const json_t *standing, const struct rubric *rubric);
 
 /* The set of the items that are in a part or need it. The caller owns it. */
 json_t *standing_tests_of_part(const struct rubric *rubric, const char *part);

@@ -37,4 +37,14 @@ static inline void words_add(struct word_list *words, const char *word)
     words->at[words->count] = NULL;
 }
 
+static inline bool words_have(struct word_list words, const char *word)
+{
+    for (int i = 0; i < words.count; i++) {
+        if (strcmp(words.at[i], word) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 #endif

@@ -4,10 +4,12 @@
  * again. Its people can be joined: a person found at another deadline leads
  * back to the same entry, so no two histories merge. Built by make fuzz. */
 #include "base/assert.h"
+#include "tester/grade/class/deadline.h"
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/class/download.h"
 #include "tester/grade/class/people.h"
 #include "tester/grade/remarks.h"
+#include "tester/grade/term/tally.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
@@ -24,6 +26,13 @@ void remark(enum remark_kind kind, const char *submission, const char *format,
             ...)
 {
     (void)kind, (void)submission, (void)format;
+    abort();
+}
+
+/* tally.c needs this only for a class that is being graded. */
+void deadline_set_class(json_t *deadline, const struct roster *roster)
+{
+    (void)deadline, (void)roster;
     abort();
 }
 
@@ -61,8 +70,30 @@ static void check_people(const json_t *deadlines)
     people_free(people);
 }
 
+/* scores.json and converted.json have one tally for each deadline. */
+static void check_tally(const uint8_t *data, size_t size)
+{
+    json_auto_t *json = json_loadb((const char *)data, size, 0, NULL);
+    struct tally tally, again;
+    if (!tally_read(&tally, json)) {
+        return;
+    }
+
+    json_auto_t *written = tally_json(&tally);
+    LAB_ASSERT(tally_read(&again, written) && again.count == tally.count);
+    free(tally_match(&tally, &again));
+    for (size_t i = 0; i < tally.count; i++) {
+        free(tally_label(&tally, i));
+    }
+
+    tally_free(&again);
+    tally_free(&tally);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    check_tally(data, size);
+
     char error[DEADLINE_ERROR_BYTES];
     json_t *deadline = deadline_file_parse(bytes_of(data, size), error);
     LAB_ASSERT(!deadline == (error[0] != '\0'));

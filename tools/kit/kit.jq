@@ -53,7 +53,7 @@ def practice: del(.files, .late_days, .grace_minutes) | map_rows(del(.deadline, 
 # words. A section of the text is left out if none of its graded tests remains. An empty object
 # takes the place of each other step, so that the tasks keep the numbers of the text.
 def public_description($words):
-    {name, place, hashes} + (if .built_in then {parts, needs, skeleton, built_in} else {} end)
+    {name, place, hashes, parts} + (if .built_in then {needs, skeleton, built_in} else {} end)
     + (if .steps then {steps: (.steps
         | map({name, section, at, seeds, tests: [.tests[] | select(among($words))]})
         | map(select(any(.tests[]; startswith("TestStep") | not)).section) as $open

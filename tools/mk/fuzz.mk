@@ -76,7 +76,8 @@ build/fuzz/fuzz_class: $(call fuzzed,sim/image/mangled.c) \
         run/intake/opt_out run/cage/sources))
 build/fuzz/fuzz_class: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
-build/fuzz/fuzz_term: $(call fuzzed,$(patsubst %,tester/grade/class/%.c,deadline_file people ids matching table table_text))
+build/fuzz/fuzz_term: $(call fuzzed,$(patsubst %,tester/grade/class/%.c,deadline_file people ids matching table table_text) \
+        tester/grade/term/tally.c)
 build/fuzz/fuzz_term: FUZZ_LIBS := -ljansson -lcsv -lutf8proc
 
 build/fuzz/fuzz_submission build/fuzz/fuzz_course build/fuzz/fuzz_description: build/fuzz/o/build/gen/labs.o

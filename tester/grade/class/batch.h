@@ -19,15 +19,27 @@ struct batch {
     bool is_preview; /* nothing is written */
 
     json_t *class; /* outputs.h, but without "remarks" */
-    struct results results;
+    json_t *rows;  /* its row for the name of each submission */
     size_t graded, rescored, kept, not_graded;
 };
 
-/* Grade each submission, and enter the scores into the class, the grade book
- * and the records' deadline. It takes over the last results (results.h). Free
- * the batch in any case. */
-bool batch_grade(struct batch *batch, json_t *last_results);
+/* Grade each submission, and give the class its row. Free the batch in any
+ * case. */
+[[nodiscard]] bool batch_grade(struct batch *batch);
 void batch_free(struct batch *batch);
+
+/* Outside a term, then name the people of each row, add those who need rows of
+ * their own, and enter the scores into the grade book and the results. */
+void batch_add_people(struct batch *batch, struct results *results);
+
+/* What a row has under "members" for a person (regrade.h); borrowed, or NULL.
+ */
+json_t *batch_member(const json_t *of_team, size_t person);
+
+/* The report for somebody without an upload, and for an upload whose grader has
+ * left none. The caller owns them. */
+json_t *batch_absence(bool is_excused);
+json_t *batch_failure(void);
 
 /* After that, write feedback.zip and the pages, with the remarks so far. */
 bool batch_write_pages(struct batch *batch);

@@ -19,6 +19,7 @@ struct row {
     char *team;       /* without case */
     struct match match;
     struct student *of_team; /* the submission that bears the team's name */
+    struct person *uploader; /* of that one */
     struct person *person;
 };
 
@@ -108,7 +109,9 @@ static void read_row(struct roster *roster, const struct table *table,
                     : MATCH_NOBODY;
     free(cell);
     if (named >= 0 && roster->people[named]->student) {
-        roster->people[named]->is_team = true;
+        /* A grade book may have known the uploader by that number. */
+        struct person *uploader = row->uploader = roster->people[named];
+        uploader->is_team |= !(roster->is_of_term && uploader->is_listed);
         row->of_team = roster->people[named]->student;
     }
 }
@@ -221,6 +224,9 @@ static void enrol(struct roster *roster, struct row *row)
     }
     ids_add_row(person->known, row->identity);
     person->is_listed = true;
+    if (row->team[0] != '\0') {
+        replace(&person->team, row->team);
+    }
     for (size_t i = 0; i < json_array_size(names); i++) {
         matching_add_name(roster, number,
                           json_string_value(json_array_get(names, i)));
@@ -318,6 +324,42 @@ static void join_copies(struct roster *roster, const struct table *table,
     json_decref(firsts);
 }
 
+/* A row of the team must have turned out to be its uploader. */
+static bool knows_uploader(const struct table *table, const struct row *rows,
+                           size_t number)
+{
+    const struct person *uploader = rows[number].uploader;
+    return !uploader || uploader->is_team ||
+           (uploader->team && strcmp(uploader->team, rows[number].team) == 0) ||
+           table_complain(table, number,
+                          "the upload %s bears the name of this team, but the "
+                          "number of '%s', whom the team lacks; give that "
+                          "person a row with the name in the grade book, or "
+                          "correct the number in the upload's name",
+                          uploader->student->name, uploader->name);
+}
+
+/* After share_submissions(), any upload of a partner is one of several. */
+static bool knows_upload(const struct table *table, const struct row *rows,
+                         size_t number)
+{
+    const struct row *own = &rows[number];
+    for (size_t i = table->first; own->person && !own->person->student &&
+                                  own->team[0] && i < table->count;
+         i++) {
+        if (rows[i].person && rows[i].person->student &&
+            strcmp(rows[i].team, own->team) == 0) {
+            return table_complain(
+                table, number,
+                "this team has several uploads, so it is unclear which one "
+                "counts for '%s'; keep only one of them, or leave this "
+                "person's team empty",
+                own->person->name);
+        }
+    }
+    return true;
+}
+
 /* Mark the columns that identify nobody, even if their numbers happen to. */
 static void mark_others(const struct table *table, int scores, bool *other)
 {
@@ -358,6 +400,11 @@ bool class_list_merge(struct roster *roster, struct table *table, int scores)
     } else if (ok) {
         share_repositories(roster, table, rows);
         share_submissions(table, rows);
+    }
+    for (size_t i = table->first; roster->is_of_term && i < table->count; i++) {
+        ok = ok && knows_uploader(table, rows, i) &&
+             (is_book || class_list_origin(table) == LAYOUT_MOODLE ||
+              knows_upload(table, rows, i));
     }
     for (size_t i = table->first; i < table->count; i++) {
         json_decref(rows[i].identity);

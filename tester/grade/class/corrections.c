@@ -34,7 +34,7 @@ static bool corrects_member(const struct reading *r)
     }
 
     bool is_member = members > 1 && !person->is_team;
-    if (is_member && r->names_submission) {
+    if (is_member && r->names_submission && !roster->is_of_term) {
         remark(REMARK_NOTE, NULL,
                "%s:%d: note: '%s' names a submission, so this row corrects "
                "all of %s; a column \"login\" means one person",
@@ -120,7 +120,7 @@ static bool read_acceptance(const struct reading *r, char *cell,
         acceptance_words[ACCEPT_UNDECIDED]);
 }
 
-/* The points of all tests that a score of this row replaces, now or later. A
+/* The points of all tests that a score of this row replaces. A
  * rubric that a batch has kept may lack the part, which sets no limit.
  */
 static double maximum_of(const struct reading *r)

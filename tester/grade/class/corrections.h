@@ -19,9 +19,7 @@ bool corrections_read(const struct staff_tables *tables);
 bool corrections_collect(struct reading *r);
 bool corrections_apply(const json_t *collected);
 
-/* How many "tests" two corrections have in common. The second may be a
- * deadline.
- */
+/* How many "tests" two corrections have in common. */
 size_t corrections_shared_tests(const json_t *one, const json_t *other);
 
 #endif

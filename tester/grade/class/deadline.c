@@ -8,7 +8,6 @@
 #include "base/bytes.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/layouts.h"
-#include "tester/grade/status.h"
 #include "tester/util/text.h"
 
 /* ---- The terms ----------------------------------------------------------*/
@@ -66,6 +65,7 @@ static json_t *entry_of(const struct person *person)
     member_set_text(entry, "submission",
                     person->student ? person->student->name : NULL);
     member_set_text(entry, "id", person->id);
+    member_set_text(entry, "team", person->team);
     if (person->book_row != 0) {
         member_set_number(entry, "book_row", (double)person->book_row);
     }
@@ -143,6 +143,9 @@ void deadline_get_class(const json_t *deadline, const char *sources,
             roster, roster_find(roster, member_text(entry, "submission")),
             member_text(entry, "name"), member_text(entry, "id"));
         person->is_team = member_flag(entry, "is_team");
+        if (json_object_get(entry, "team")) {
+            person->team = lab_xstrdup(member_text(entry, "team"));
+        }
         person->book_row = (size_t)member_number(entry, "book_row");
         json_object_update_new(person->standing,
                                inputs_of(json_object_get(entry, "own")));
@@ -172,29 +175,4 @@ void deadline_add_outcome(json_t *deadline, const char *submission,
 
     member_set_text(upload, "status", member_text(summary, "status"));
     members_copy(upload, summary, (const char *[]){"sources_hash", NULL});
-    json_object_update(upload, json_object_get(summary, "outcome"));
-    if (grade_status_of(summary) == GRADE_NOT_GRADED &&
-        !json_object_get(summary, "score")) {
-        json_object_set_new(upload, "is_unsettled", json_true());
-    }
-}
-
-void deadline_add_result(json_t *deadline, size_t person, const json_t *row)
-{
-    json_t *result = json_object();
-    members_copy(result, row,
-                 (const char *[]){"score", "parts", "late_days_left", NULL});
-    member_set_text(result, "deadline",
-                    json_object_get(row, "kept_from")
-                        ? member_text(row, "kept_from")
-                        : member_text(deadline, "name"));
-    json_object_set_new(member_at(deadline, "people", person), "result",
-                        result);
-}
-
-const json_t *deadline_upload_of(const json_t *deadline, const json_t *person)
-{
-    const json_t *upload = json_object_get(json_object_get(deadline, "uploads"),
-                                           member_text(person, "submission"));
-    return upload ? upload : json_object_get(person, "own");
 }

@@ -3,8 +3,7 @@
  * members: tester/grade/README.md, "The record of a term".
  *
  * On disk (deadline_file.h), a deadline of a term holds only who handed in what
- * and when. While the term is graded, it also gets the staff's decisions, the
- * outcome of each upload, and each person's "result", for the later ones. */
+ * and when. */
 #ifndef TESTER_GRADE_CLASS_DEADLINE_H
 #define TESTER_GRADE_CLASS_DEADLINE_H
 
@@ -14,8 +13,7 @@
 /* A deadline with these terms, and no people yet. The caller owns it. */
 json_t *deadline_of_terms(const struct terms *terms);
 
-/* Set its people, in the order of the roster, and copy their standings. These
- * must not have inherited anything yet. */
+/* Set its people, in the order of the roster, and copy their standings. */
 void deadline_set_class(json_t *deadline, const struct roster *roster);
 
 /* The reverse, into an empty roster. `sources` is the folder with a copy of
@@ -30,12 +28,5 @@ char *deadline_sources(const json_t *upload, const char *sources);
 /* Add how a submission has fared, from its summary (summary.h). */
 void deadline_add_outcome(json_t *deadline, const char *submission,
                           const json_t *summary);
-
-/* Set the "result" of a person from their row (outputs.h): its "score", "parts"
- * and "late_days_left", and the "deadline" of the upload that earned them. */
-void deadline_add_result(json_t *deadline, size_t person, const json_t *row);
-
-/* What a person of it has handed in or was granted; borrowed, or NULL. */
-const json_t *deadline_upload_of(const json_t *deadline, const json_t *person);
 
 #endif

@@ -10,7 +10,7 @@
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
-enum type { TEXT, FILE_NAME, FLAG, SECONDS, COUNT, POINTS, SHARE, OBJECT };
+enum type { TEXT, FILE_NAME, FLAG, SECONDS, COUNT, POINTS, OBJECT };
 
 /* How many values of its type a member holds. */
 enum shape { ONE, LIST, BY_NAME, LISTS_BY_NAME };
@@ -36,10 +36,6 @@ static const struct member of_upload[] = {
     {"extra_days", SECONDS, .shape = BY_NAME},
     {"late_days", .type = COUNT},
     {"corrections", OBJECT, LIST, of_correction},
-    {"is_unsettled", .type = FLAG},
-    {"passed_any", .type = FLAG},
-    {"not_passed", TEXT, .shape = LIST},
-    {"shares", SHARE, .shape = BY_NAME},
     {"content", .type = FILE_NAME},
     {"file", .type = FILE_NAME},
     {"tag", .type = TEXT},
@@ -57,6 +53,7 @@ static const struct member of_person[] = {
     {"ids", TEXT, .shape = LISTS_BY_NAME},
     {"submission", .type = TEXT},
     {"id", .type = TEXT},
+    {"team", .type = TEXT},
     {"book_row", .type = COUNT},
     {"is_team", .type = FLAG},
     {"own", OBJECT, ONE, of_upload},
@@ -130,7 +127,6 @@ static const char *flaw_of_one(const struct member *member, json_t *value)
         [SECONDS] = is_between(value, 0, 1e12),
         [COUNT] = is_between(value, 0, 1e6),
         [POINTS] = json_is_number(value),
-        [SHARE] = is_between(value, 0, 1),
         [OBJECT] = json_is_object(value),
     };
     const char *flaw = is_right[member->type] ? NULL : member->name;
@@ -187,6 +183,11 @@ static const char *flaw_of_references(const json_t *deadline)
     return !uploads                            ? "uploads"
            : !member_at(deadline, "people", 0) ? "people"
                                                : NULL;
+}
+
+bool deadline_file_has_types(json_t *deadline)
+{
+    return !flaw_of_one(&whole, deadline);
 }
 
 json_t *deadline_file_parse(struct bytes text, char error[DEADLINE_ERROR_BYTES])

@@ -28,4 +28,8 @@ json_t *deadline_file_read(const char *folder, const char *name,
 bool deadline_file_write(const char *folder, const char *name,
                          json_t *deadline);
 
+/* Is it an object, and has each member that it has the type that a deadline's
+ * has? */
+bool deadline_file_has_types(json_t *deadline);
+
 #endif

@@ -4,16 +4,28 @@
 
 #include <string.h>
 
+#include "base/assert.h"
 #include "tester/grade/class/layouts.h"
 #include "tester/grade/formats.h"
 #include "tester/run/intake/packing.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
-static bool read_own(const char *out, const struct student *student,
-                     const char *name, struct bytes *content)
+/* A person's own feedback takes the place of their team's. Pass NULL for that
+ * of the submission. The caller frees the path. */
+static char *folder_of(const char *out, const struct student *student,
+                       const struct person *person)
 {
-    char *path = text_of("%s/reports/%s/student/%s", out, student->name, name);
+    LAB_ASSERT(student || (person && person->feedback));
+    return person && person->feedback
+               ? text_of("%s/" OUT_PEOPLE "/%s", out, person->feedback)
+               : text_of("%s/reports/%s/student", out, student->name);
+}
+
+static bool read_own(const char *folder, const char *name,
+                     struct bytes *content)
+{
+    char *path = text_of("%s/%s", folder, name);
     bool read = file_read(path, SIZE_MAX, content);
     free(path);
     return read;
@@ -30,29 +42,34 @@ static void add_file(struct files *files, const char *prefix, const char *name,
 }
 
 /* Pictures and cases would make the file too large to upload. The folder's
- * feedback.txt names them, so the text is made again from the report. */
-static bool add_files(struct files *files, const char *out,
-                      const struct student *student, const char *prefix)
+ * feedback.txt names them, so the text is made again from the report. It frees
+ * the folder's path. */
+static bool add_files(struct files *files, char *folder, const char *prefix)
 {
     struct bytes text, report;
-    if (read_own(out, student, "report.json", &report)) {
+    bool ok = true;
+    if (read_own(folder, "report.json", &report)) {
         json_t *feedback =
             json_loadb((const char *)report.data, report.size, 0, NULL);
-        if (!feedback) {
-            complain("%s/reports/%s/student/report.json is damaged; remove "
-                     "%s/reports/%s, and run the batch again",
-                     out, student->name, out, student->name);
+        ok = feedback != NULL;
+        if (ok) {
+            text = bytes_formatted(format_text, feedback);
+            add_file(files, prefix, "feedback.txt", &text);
+            add_file(files, prefix, "report.json", &report);
+        } else {
+            complain("%s/report.json is damaged; remove %.*s, and run the "
+                     "batch again",
+                     folder, (int)(text_base_name(folder) - 1 - folder),
+                     folder);
             bytes_free(&report);
-            return false;
         }
-        text = bytes_formatted(format_text, feedback);
         json_decref(feedback);
-        add_file(files, prefix, "feedback.txt", &text);
-        add_file(files, prefix, "report.json", &report);
-    } else if (read_own(out, student, "feedback.txt", &text)) {
+    } else if (read_own(folder, "feedback.txt", &text)) {
         add_file(files, prefix, "feedback.txt", &text);
     }
-    return true;
+
+    free(folder);
+    return ok;
 }
 
 /* Canvas attaches a file to the upload whose two numbers its name has, and may
@@ -62,7 +79,7 @@ static bool add_for_canvas(struct files *files, const char *out,
 {
     struct files own = {.count = 0};
     struct entry_name parsed;
-    bool ok = add_files(&own, out, student, "");
+    bool ok = add_files(&own, folder_of(out, student, NULL), "");
     if (own.count > 0 &&
         layout_parse(LAYOUT_CANVAS, "", student->upload, &parsed)) {
         bool is_zip = text_ends_with(parsed.file, ".zip");
@@ -91,9 +108,45 @@ static bool add_for_moodle(struct files *files, const char *out,
     char *prefix = text_of("%s_%s_assignsubmission_file_/",
                            name + strspn(name, "."), person->id);
     bool ok = person->id[strspn(person->id, "0123456789")] != '\0' ||
-              add_files(files, out, person->student, prefix);
+              add_files(files, folder_of(out, person->student, person), prefix);
     free(prefix);
     free(name);
+    return ok;
+}
+
+static bool add_person(struct files *files, const char *out,
+                       const struct roster *roster, const struct person *person)
+{
+    if (roster->layout == LAYOUT_MOODLE) {
+        bool has_any = person->student ? !person->is_team
+                                       : person->feedback && person->id[0];
+        return !has_any || add_for_moodle(files, out, person);
+    }
+    if (roster->layout == LAYOUT_CANVAS || !person->feedback) {
+        return true;
+    }
+
+    char *prefix = text_of(OUT_PEOPLE "/%s/", person->feedback);
+    bool ok = add_files(files, folder_of(out, NULL, person), prefix);
+    free(prefix);
+    return ok;
+}
+
+static bool add_submission(struct files *files, const char *out,
+                           const struct roster *roster,
+                           const struct student *student)
+{
+    if (roster->layout == LAYOUT_MOODLE) {
+        return true;
+    }
+    if (student->upload) {
+        return add_for_canvas(files, out, student);
+    }
+
+    char *prefix = text_of("%s/", student->name);
+    bool ok = roster->layout == LAYOUT_CANVAS ||
+              add_files(files, folder_of(out, student, NULL), prefix);
+    free(prefix);
     return ok;
 }
 
@@ -104,23 +157,14 @@ bool feedback_zip_write(const struct roster *roster, const char *out)
     if (!packing_load()) {
         return true; /* it has said so, and the grades do not depend on it */
     }
-    for (size_t i = 0;
-         roster->layout == LAYOUT_MOODLE && i < roster->people_count; i++) {
-        if (roster->people[i]->student && !roster->people[i]->is_team) {
-            ok &= add_for_moodle(&files, out, roster->people[i]);
-        }
+
+    for (size_t i = 0; i < roster->student_count; i++) {
+        ok &= add_submission(&files, out, roster, roster->students[i]);
     }
-    for (size_t i = 0;
-         roster->layout != LAYOUT_MOODLE && i < roster->student_count; i++) {
-        const struct student *student = roster->students[i];
-        char *prefix = text_of("%s/", student->name);
-        if (student->upload) {
-            ok &= add_for_canvas(&files, out, student);
-        } else if (roster->layout != LAYOUT_CANVAS) {
-            ok &= add_files(&files, out, student, prefix);
-        }
-        free(prefix);
+    for (size_t i = 0; i < roster->people_count; i++) {
+        ok &= add_person(&files, out, roster, roster->people[i]);
     }
+
     struct bytes zip = packing_write_zip(&files);
     bool written = ok && file_write(out, "feedback.zip", zip);
     bytes_free(&zip);

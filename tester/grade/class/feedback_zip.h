@@ -5,8 +5,11 @@
 
 #include "tester/grade/class/roster.h"
 
-/* Write OUT/feedback.zip from OUT/reports, with the names by which the roster's
- * platform finds each student. False: a line says why that failed. */
+/* In OUT, it has the folder that a person's `feedback` names. */
+#define OUT_PEOPLE "people"
+
+/* Write OUT/feedback.zip from that and OUT/reports, with the names by which the
+ * roster's platform finds each student. False: a line says why that failed. */
 bool feedback_zip_write(const struct roster *roster, const char *out);
 
 #endif

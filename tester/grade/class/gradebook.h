@@ -13,6 +13,7 @@ struct gradebook {
     struct table table; /* its path is NULL if there is no grade book */
     size_t column;      /* for the scores */
     double maximum;     /* of that column; 0: unknown */
+    double max_score;   /* of what is entered; the caller sets it */
     bool has_decimal_comma;
     char **scores;   /* for each row, the text of its new score, or NULL */
     size_t replaced; /* scores that were there before, and differ */
@@ -26,11 +27,14 @@ bool gradebook_read(struct gradebook *book, const struct options *options,
                     const char *title);
 void gradebook_free(struct gradebook *book);
 
-/* Does the book excuse this person? If so, it adds them to `excused`. */
+/* Does the book excuse this person? If so, the second function adds them to
+ * `excused`. */
+bool gradebook_excuses(const struct gradebook *book,
+                       const struct person *person);
 bool gradebook_note_excuse(struct gradebook *book, const struct person *person);
 
 /* Enter a score, scaled to the column's maximum, in the row of a person. */
 void gradebook_enter(struct gradebook *book, const struct person *person,
-                     double score, double max_score);
+                     double score);
 
 #endif

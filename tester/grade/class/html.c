@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tester/grade/class/feedback_zip.h"
 #include "tester/grade/status.h"
 #include "tester/util/text.h"
 
@@ -26,7 +27,11 @@ void html_bar(size_t count, const json_t *class, FILE *to)
 
 void html_address(const json_t *row, const char *file, FILE *to)
 {
-    char *path = text_of("reports/%s/%s", member_text(row, "submission"), file);
+    const char *own = member_text(row, "feedback");
+    char *path =
+        own[0] && strcmp(file, HTML_FEEDBACK) == 0
+            ? text_of(OUT_PEOPLE "/%s/feedback.txt", own)
+            : text_of("reports/%s/%s", member_text(row, "submission"), file);
     for (const char *at = path; *at != '\0'; at++) {
         unsigned char byte = (unsigned char)*at;
         fprintf(to, isalnum(byte) || strchr("/.", byte) ? "%c" : "%%%02X",

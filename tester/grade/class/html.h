@@ -5,6 +5,9 @@
 #define TESTER_GRADE_CLASS_HTML_H
 
 #include <jansson.h>
+
+/* As a file of a row, it stands for the person's own feedback, if any. */
+#define HTML_FEEDBACK "student/feedback.txt"
 #include <stdio.h>
 
 void html_cell(const char *text, FILE *to);

@@ -47,6 +47,12 @@ static json_t *remarks_by_submission(const json_t *class)
     return cells;
 }
 
+const json_t *outputs_rows(const json_t *class)
+{
+    const json_t *people = json_object_get(class, "people");
+    return people ? people : json_object_get(class, "submissions");
+}
+
 void outputs_csv(const json_t *class, FILE *to)
 {
     const json_t *report, *part;
@@ -56,12 +62,13 @@ void outputs_csv(const json_t *class, FILE *to)
         outputs_field(member_text(part, "name"), ",", to);
     }
     bool service = json_object_get(class, "raft_below") != NULL;
+    bool is_term = json_object_get(class, "people") != NULL;
+    fputs(is_term ? "adjustment,corrections," : "", to);
     fprintf(to,
             "not_applicable,not_judged,note%s,name,id,submitted,late_days_left,"
             "not_passed,remarks\r\n",
             service ? ",raft_below" : "");
-    for (size_t i = 0; (report = member_at(class, "submissions", i)) != NULL;
-         i++) {
+    for (size_t i = 0; (report = json_array_get(outputs_rows(class), i)); i++) {
         outputs_field(member_text(report, "submission"), ",", to);
         outputs_field(member_text(report, "status"), ",", to);
         write_number(report, "score", ",", to);
@@ -69,6 +76,10 @@ void outputs_csv(const json_t *class, FILE *to)
         for (size_t k = 0; member_at(class, "parts", k); k++) {
             write_number(member_at(report, "parts", k), "points_earned", ",",
                          to);
+        }
+        if (is_term) {
+            write_number(report, "adjustment", ",", to);
+            write_number(report, "corrections", ",", to);
         }
         write_number(report, "not_applicable", ",", to);
         write_number(report, "not_judged", ",", to);

@@ -114,8 +114,7 @@ static void write_histogram(const json_t *class, FILE *to)
 {
     size_t counts[11] = {0};
     const json_t *row;
-    for (size_t i = 0; (row = member_at(class, "submissions", i)) != NULL;
-         i++) {
+    for (size_t i = 0; (row = json_array_get(outputs_rows(class), i)); i++) {
         double tenths = 10 * (member_number(row, "score") /
                               member_number(class, "max_score"));
         if (json_object_get(row, "score") && tenths >= 0) {
@@ -143,11 +142,12 @@ static void write_submissions(const json_t *class, FILE *to)
         fprintf(to, "<br>%.9g", member_number(part, "points"));
     }
     bool service = json_object_get(class, "raft_below") != NULL;
+    bool is_term = json_object_get(class, "people") != NULL;
+    fputs(is_term ? "<th class=n>adjustment<th class=n>corrections" : "", to);
     fputs(service ? "<th>Raft<th>note" : "<th>note", to);
-    for (size_t i = 0; (row = member_at(class, "submissions", i)) != NULL;
-         i++) {
+    for (size_t i = 0; (row = json_array_get(outputs_rows(class), i)); i++) {
         fputs("\n<tr><td>", to);
-        html_submission(row, "student/feedback.txt", to);
+        html_submission(row, HTML_FEEDBACK, to);
         fputs("<td>", to);
         html_link(row, "log.txt", member_text(row, "status"), to);
         fputs("<td class=n><b>", to);
@@ -159,6 +159,12 @@ static void write_submissions(const json_t *class, FILE *to)
                         member_number(part, "points");
             fprintf(to, "<td class=\"n%s\">", lost ? " lost" : "");
             write_points(part, "points_earned", to);
+        }
+        if (is_term) {
+            fputs("<td class=n>", to);
+            write_points(row, "adjustment", to);
+            fputs("<td class=n>", to);
+            write_points(row, "corrections", to);
         }
         if (service) {
             html_cell(member_text(row, "raft_below"), to);

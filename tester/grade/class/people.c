@@ -493,10 +493,9 @@ enum doubt_kind people_doubt(const struct people *people, struct person_at who,
     return DOUBT_NONE;
 }
 
-bool people_ignore_ids(const struct people *people, size_t deadline,
+bool people_ignore_ids(const struct people *people, size_t one, size_t other,
                        enum id_kind kind)
 {
-    const struct entry then = {.at = {deadline, 0}},
-                       now = {.at = {people->deadline_count - 1, 0}};
-    return !are_comparable(people, kind, &then, &now);
+    const struct entry a = {.at = {one, 0}}, b = {.at = {other, 0}};
+    return !are_comparable(people, kind, &a, &b);
 }

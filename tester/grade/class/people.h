@@ -41,9 +41,9 @@ enum doubt_kind {
 enum doubt_kind people_doubt(const struct people *people, struct person_at who,
                              struct person_at *other);
 
-/* Do most of those who have one name at this deadline and at the last differ in
- * this kind of id, so that it was ignored? */
-bool people_ignore_ids(const struct people *people, size_t deadline,
+/* Do most of those who have one name at these two deadlines differ in this kind
+ * of id, so that it was ignored? */
+bool people_ignore_ids(const struct people *people, size_t one, size_t other,
                        enum id_kind kind);
 
 #endif

@@ -14,9 +14,9 @@ struct records {
     struct roster others; /* others.h */
     struct gradebook book;
     /* The records own these three, each of which may be NULL. */
-    json_t *last;      /* this deadline when it was last graded: deadline.h */
-    json_t *replaced;  /* its list of the uploads that no longer count */
-    json_t *deadlines; /* the earlier ones of the term, and then this one */
+    json_t *last;     /* this deadline when it was last graded: deadline.h */
+    json_t *replaced; /* its list of the uploads that no longer count */
+    json_t *deadline; /* this one, once the records are complete */
 };
 
 /* A value of --submitted, which is [PART=]WHEN. */
@@ -49,12 +49,8 @@ bool records_read_times(struct records *records, const struct terms *terms);
 struct staff_tables records_tables(struct records *records,
                                    const struct terms *terms);
 
-/* After the decisions: add this deadline to the others, and complete each
- * standing. */
+/* After the decisions: complete each standing, and describe the deadline. */
 bool records_complete(struct records *records, const struct terms *terms);
-
-/* That deadline, borrowed. */
-json_t *records_deadline(const struct records *records);
 
 /* Add the submission at a path to an empty roster; NULL means the reference. */
 struct student *records_add_path(struct records *records, const char *path);

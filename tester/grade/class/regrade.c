@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "tester/grade/candidate.h"
+#include "tester/grade/class/members.h"
 #include "tester/grade/class/summary.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/grade_folder.h"
@@ -172,16 +173,20 @@ json_t *regrade_recall(const struct regrading *task)
 
 /* ---- The members of a team ------------------------------------------------*/
 
-/* What the same runs earn with the member's own standing. */
-static json_t *member_report(const struct terms *terms,
-                             const struct person *person, const json_t *report)
+/* A term gives each member a whole row, and a batch adds to the team's. */
+static json_t *summary_of_member(const struct terms *terms,
+                                 const struct person *person,
+                                 const json_t *report)
 {
-    json_t *own = sheet_rescored(&terms->rubric, person->alone, report);
+    json_auto_t *own = members_report(&terms->rubric, person, report);
+    if (terms->options.term.deadline) {
+        return summary_of(own);
+    }
+
     json_t *member = json_object();
     members_copy(member, own,
                  (const char *[]){"score", "parts", "corrections",
                                   "late_days_left", NULL});
-    json_decref(own);
     return member;
 }
 
@@ -197,7 +202,7 @@ static json_t *summarize(const struct regrading *task, const json_t *report,
         const struct person *person = task->roster->people[i];
         if (person->student == task->student && person->alone) {
             json_object_set_new(members, text_of("%zu", i),
-                                member_report(task->terms, person, report));
+                                summary_of_member(task->terms, person, report));
         }
     }
     json_object_set_new(summary, "members", members);

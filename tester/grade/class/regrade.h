@@ -31,7 +31,7 @@ struct regrading {
  *     again    why tests ran although there was a grade
  *     members  by their number in the roster, for those with a standing of
  *              their own: their "score", "parts", "corrections" and
- *              "late_days_left" */
+ *              "late_days_left", or in a term their whole summary */
 json_t *regrade(const struct regrading *task);
 
 /* The same if nothing has changed since regrade() last returned, which takes no

@@ -178,8 +178,7 @@ bool resubmissions_is_new(const struct student *student)
 
 /* ---- Times ----------------------------------------------------------------*/
 
-/* Of an upload or a standing; 0: it has none. */
-static time_t latest_time(const json_t *upload)
+time_t resubmissions_latest_time(const json_t *upload)
 {
     time_t latest = 0;
     const char *part;
@@ -236,7 +235,8 @@ static bool is_restored(const struct resubmissions *found,
     const json_t *upload =
         element_with(json_object_get(found->last, "replaced"), "tag",
                      member_text(student->facts, "tag"));
-    return upload && latest_time(upload) == latest_time(student->standing);
+    return upload && resubmissions_latest_time(upload) ==
+                         resubmissions_latest_time(student->standing);
 }
 
 /* Whoever types a time means the uploads that they name with it, unless a table
@@ -247,7 +247,7 @@ static bool has_typed_time(const struct resubmissions *found,
     bool has = false;
     for (size_t i = 0; i < json_array_size(found->typed); i++) {
         has |= json_integer_value(json_array_get(found->typed, i)) ==
-               latest_time(student->standing);
+               resubmissions_latest_time(student->standing);
     }
     return has;
 }
@@ -261,11 +261,11 @@ static bool lacks_own_time(const struct resubmissions *found,
     *old = STANDING_ON_TIME;
     json_object_foreach(earlier, name, upload)
     {
-        *old = MAX(*old, latest_time(upload));
+        *old = MAX(*old, resubmissions_latest_time(upload));
     }
 
-    bool is_later =
-        latest_time(student->standing) > *old && has_same_zone(found);
+    bool is_later = resubmissions_latest_time(student->standing) > *old &&
+                    has_same_zone(found);
     return json_object_size(earlier) > 0 &&
            !json_object_get(student->facts, "same_as") && !is_later &&
            !is_restored(found, student) && !has_typed_time(found, student);
@@ -276,10 +276,10 @@ static bool belies_mark(const struct resubmissions *found,
                         const struct student *student)
 {
     const json_t *same = json_object_get(student->facts, "same_as");
-    time_t when = latest_time(student->standing);
+    time_t when = resubmissions_latest_time(student->standing);
     return student->upload && !student->is_on_time && when != 0 &&
            when <= found->tables->deadline &&
-           !(same && latest_time(same) == when);
+           !(same && resubmissions_latest_time(same) == when);
 }
 
 static void add_row(char **rows, const char *name, const char *cell,
@@ -321,7 +321,8 @@ bool resubmissions_have_times(const struct resubmissions *found,
         if (lacks_own_time(found, student, &old)) {
             add_confirmation(&changed, student, old);
         } else if (belies_mark(found, student)) {
-            add_confirmation(&marked, student, latest_time(student->standing));
+            add_confirmation(&marked, student,
+                             resubmissions_latest_time(student->standing));
         }
     }
 

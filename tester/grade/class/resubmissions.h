@@ -64,4 +64,7 @@ const char *tag_cut(char *cell);
 /* May such a tag mean this submission, which may be NULL? */
 bool tag_fits(const char *tag, const struct student *student);
 
+/* The latest time of an upload or a standing; 0: it has none. */
+time_t resubmissions_latest_time(const json_t *upload);
+
 #endif

@@ -92,8 +92,7 @@ json_t *results_read(const char *out)
 
 /* ---- This batch ---------------------------------------------------------*/
 
-struct results results_begin(const struct terms *terms, json_t *last,
-                             bool is_preview)
+struct results results_begin(const struct terms *terms, json_t *last)
 {
     const char *out = terms->options.grade.out;
     json_t *stamp =
@@ -102,12 +101,9 @@ struct results results_begin(const struct terms *terms, json_t *last,
     terms_stamp(terms, stamp);
 
     struct results results = {
-        out,
-        last,
+        out, last,
         json_pack("{s:o, s:{}, s:{}}", "terms", stamp, "submissions", "people"),
-        is_preview,
-        terms->options.grade.gradebook != NULL,
-        terms->options.term.deadline && json_object_get(last, "submissions")};
+        terms->options.grade.gradebook != NULL};
     if (member_flag(results.last, "is_estimate")) {
         remark(REMARK_INPUT, NULL,
                "an earlier release left a batch in %s unfinished, so scores "
@@ -144,9 +140,8 @@ static void remark_on_change(const struct results *results, const json_t *row,
     if (scores_differ(was, is)) {
         char *from = text_of_score(was), *to = text_of_score(is);
         remark(REMARK_CHANGED, member_text(row, "submission"),
-               "the score of %s %s from %s to %s%s%s", whose,
-               results->is_preview ? "would change" : "has changed", from, to,
-               results->is_preview ? "" : ending,
+               "the score of %s has changed from %s to %s%s%s", whose, from, to,
+               ending,
                !is && results->has_book
                    ? "; an import removes no score, so clear it on the platform"
                    : "");
@@ -170,7 +165,7 @@ void results_add_submission(struct results *results, const json_t *row)
         json_object_get(json_object_get(results->last, "submissions"), name);
     json_t *was = json_object_get(last, "score");
 
-    if (last || results->lists_newcomers) {
+    if (last) {
         char *ending =
             text_of("; the old report is in %s/earlier", results->out);
         remark_on_change(results, row, name, was, was ? ending : "");
@@ -201,8 +196,6 @@ void results_add_person(struct results *results, const struct person *person,
     } else if (is_own_row && person->student && of_team) {
         remark_on_change(results, row, whose, json_object_get(of_team, "score"),
                          "");
-    } else if (!person->student && results->lists_newcomers) {
-        remark_on_change(results, row, whose, NULL, "");
     }
 
     json_t *people = json_object_get(results->now, "people");
@@ -225,10 +218,7 @@ void results_add_removed(struct results *results)
         if (json_object_get(now, name)) {
             continue;
         }
-        if (!member_flag(last, "removed") && results->is_preview) {
-            remark(REMARK_REMOVED, NULL,
-                   "%s is no longer among the submissions", name);
-        } else if (!member_flag(last, "removed")) {
+        if (!member_flag(last, "removed")) {
             remark(REMARK_REMOVED, NULL,
                    "%s is no longer among the submissions; its report is in "
                    "%s/removed",

@@ -30,15 +30,12 @@ json_t *results_read(const char *out);
 struct results {
     const char *out; /* borrowed */
     json_t *last, *now;
-    bool is_preview; /* so the scores only would change */
     bool has_book;
-    bool lists_newcomers; /* as changes, unless these are the first results */
 };
 
 /* For a class on these terms, which name the folder of its reports. It takes
  * over the last results. */
-struct results results_begin(const struct terms *terms, json_t *last,
-                             bool is_preview);
+struct results results_begin(const struct terms *terms, json_t *last);
 void results_free(struct results *results);
 
 /* Note a score, and remark on it if it has changed. The rows are summaries

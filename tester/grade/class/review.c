@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "tester/grade/class/out_folder.h"
+#include "tester/grade/class/outputs.h"
 #include "tester/grade/compiler_remarks.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
@@ -29,12 +30,6 @@ static void review_status(const json_t *row, const char *out)
         remark(REMARK_NOT_RUN, name, "%s: %s", grade_status_word(status), note);
     } else if (member_flag(row, "for_staff")) {
         remark(REMARK_INCONCLUSIVE, name, "%s", note);
-    } else if (json_object_get(row, "kept_from")) {
-        const char *id = member_text(row, "id");
-        bool adds = id[0] != '\0' && !member_is(row, "name", id);
-        remark(REMARK_NOTE, NULL, "%s%s%s%s keeps the score of %s",
-               member_text(row, "name"), adds ? " (" : "", adds ? id : "",
-               adds ? ")" : "", member_text(row, "kept_from"));
     } else if (status != GRADE_GRADED && json_object_get(row, "score")) {
         remark(REMARK_NOT_RUN, name, "has a score, but no test ran (%s); %s",
                grade_status_word(status), note);
@@ -73,18 +68,6 @@ static void review_row(const json_t *row, double max_score, const char *out)
     if (!member_flag(row, "is_member")) {
         review_status(row, out);
         review_files(row, max_score);
-        if (json_object_get(row, "passed_later")) {
-            double count = member_number(row, "passed_later");
-            remark(REMARK_PASSED_LATER, name,
-                   "now passes %.0f test%s that no earlier upload passed, so "
-                   "any late penalty there goes by the time of this upload",
-                   count, count == 1 ? "" : "s");
-        }
-    }
-
-    if (score > max_score) {
-        remark(REMARK_ABOVE_MAXIMUM, name,
-               "corrections give %.9g of %.9g points", score, max_score);
     }
 
     /* Feedback goes to the whole team, so it omits a member's own score. */
@@ -94,6 +77,18 @@ static void review_row(const json_t *row, double max_score, const char *out)
                "tell %s why their score is %.9g; the feedback of %s says %.9g",
                member_text(row, "name"), score, name,
                member_number(row, "team_score"));
+    }
+}
+
+static void review_maximum(const json_t *rows, double max_score)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        if (member_number(row, "score") > max_score) {
+            remark(REMARK_ABOVE_MAXIMUM, member_text(row, "submission"),
+                   "corrections give %.9g of %.9g points",
+                   member_number(row, "score"), max_score);
+        }
     }
 }
 
@@ -186,9 +181,9 @@ void review_missing(const struct roster *roster)
     free(names);
 }
 
-static void review_gradebook(const struct gradebook *book, double max_score,
-                             const char *out)
+static void review_gradebook(const struct gradebook *book, const char *out)
 {
+    double max_score = book->max_score;
     char *column =
         table_cell(&book->table, book->table.first - 1, book->column);
     char *text = text_of("%s/" OUT_BOOK " has the scores in the column '%s'",
@@ -222,12 +217,13 @@ void review_class(const json_t *class, const struct records *records,
         review_row(json_array_get(rows, i), max_score, out);
     }
 
+    review_maximum(outputs_rows(class), max_score);
     compiler_remarks_add(rows);
     review_test_faults(rows);
-    say_how_to_accept(rows, json_object_get(records_deadline(records), "name"));
+    say_how_to_accept(rows, records->roster.is_of_term);
     review_rafts(rows, records->roster.student_count);
     review_missing(&records->roster);
     if (records->book.table.path) {
-        review_gradebook(&records->book, max_score, out);
+        review_gradebook(&records->book, out);
     }
 }

@@ -76,6 +76,22 @@ json_t *roster_standing(const struct person *person)
     return person->student ? person->student->standing : person->standing;
 }
 
+json_t *roster_own_standing(const struct person *person)
+{
+    return person->alone ? person->alone : roster_standing(person);
+}
+
+size_t roster_members(const struct roster *roster,
+                      const struct student *student)
+{
+    size_t count = 0;
+    for (size_t i = 0; student && i < roster->people_count; i++) {
+        count += roster->people[i]->student == student &&
+                 !roster->people[i]->is_team;
+    }
+    return count;
+}
+
 static void student_free(struct student *student)
 {
     free(student->name);
@@ -138,6 +154,8 @@ void roster_free(struct roster *roster)
     for (size_t i = 0; i < roster->people_count; i++) {
         free(roster->people[i]->name);
         free(roster->people[i]->id);
+        free(roster->people[i]->team);
+        free(roster->people[i]->feedback);
         json_decref(roster->people[i]->ids);
         json_decref(roster->people[i]->standing);
         json_decref(roster->people[i]->known);

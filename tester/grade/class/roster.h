@@ -40,12 +40,11 @@ struct person {
     json_t *ids;             /* all that are known, by kind: matching.c */
     json_t *standing;        /* what concerns this person alone */
     json_t *known;           /* what identifies them in the whole term: ids.h */
-    /* Of a member of a team: the standing by their own past and corrections of
-     * parts, if that differs from the team's; else NULL. */
+    /* Of a member of a team: the team's standing with what concerns them alone,
+     * if that makes a difference; else NULL. */
     json_t *alone;
-    /* Of somebody who has handed in nothing: their last "result" in this lab
-     * (deadline.h), borrowed; or NULL. */
-    const json_t *last_result;
+    char *team;      /* its name in a list of the class; or NULL */
+    char *feedback;  /* the name of their own folder of it; or NULL */
     bool is_team;    /* the download names a team, not its members */
     bool is_listed;  /* in the class list or the grade book */
     size_t book_row; /* in the grade book; 0: none */
@@ -56,8 +55,9 @@ struct roster {
     struct student **students; /* sorted by name once the download is read */
     struct person **people;
     size_t student_count, people_count;
-    json_t *index; /* from keys to people: matching.c */
-    char *scratch; /* holds what had to be unpacked or joined; or NULL */
+    json_t *index;   /* from keys to people: matching.c */
+    bool is_of_term; /* where a batch guesses who is who, a term stops */
+    char *scratch;   /* holds what had to be unpacked or joined; or NULL */
 };
 
 /* The roster owns the results, which stay where they are. Texts are copied. */
@@ -76,6 +76,13 @@ void roster_replace(struct roster *roster, struct student *old,
 
 /* That of the person's submission, if there is one. It is borrowed. */
 json_t *roster_standing(const struct person *person);
+
+/* The one that decides the person's score, in the same way. */
+json_t *roster_own_standing(const struct person *person);
+
+/* How many people have this submission, not counting the name of their team. */
+size_t roster_members(const struct roster *roster,
+                      const struct student *student);
 
 void roster_sort(struct roster *roster);
 

@@ -89,27 +89,33 @@ bool reading_give_time(struct reading *r, const char *member, const char *part,
     return reading_time(r, text, &when) && reading_give(r, member, part, when);
 }
 
+bool reading_days(const struct reading *r, const char *headings, bool are_free,
+                  time_t *value)
+{
+    enum { DAYS_MAX = 365, DAY_S = 86400 };
+    double days = 0;
+    char *cell = reading_cell(r, table_column(&r->table, headings));
+    bool ok = cell_is_blank(cell) ||
+              (table_number(cell, &days) && days >= 0 && days <= DAYS_MAX &&
+               (!are_free || days == floor(days))) ||
+              table_complain(&r->table, r->row,
+                             "'%s' must be a %snumber of days from 0 to %d",
+                             cell, are_free ? "whole " : "", DAYS_MAX);
+
+    *value = cell_is_blank(cell) || !ok
+                 ? -1
+                 : (time_t)round(days * (are_free ? 1 : DAY_S));
+    free(cell);
+    return ok;
+}
+
 /* Without a part, they are free late days. */
 static bool give_days(struct reading *r, const char *headings, const char *part)
 {
-    enum { DAYS_MAX = 365, DAY_S = 86400 };
-    bool are_free = part == NULL;
-    double days = 0;
-    char *cell = reading_cell(r, table_column(&r->table, headings));
-    bool ok = true;
-    if (!cell_is_blank(cell) &&
-        (!table_number(cell, &days) || days < 0 || days > DAYS_MAX ||
-         (are_free && days != floor(days)))) {
-        ok = table_complain(&r->table, r->row,
-                            "'%s' must be a %snumber of days from 0 to %d",
-                            cell, are_free ? "whole " : "", DAYS_MAX);
-    } else if (!cell_is_blank(cell)) {
-        ok = are_free ? reading_give(r, "late_days", "", (time_t)days)
-                      : reading_give(r, "extra_days", part,
-                                     (time_t)round(days * DAY_S));
-    }
-    free(cell);
-    return ok;
+    time_t value;
+    return reading_days(r, headings, !part, &value) &&
+           (value < 0 || reading_give(r, part ? "extra_days" : "late_days",
+                                      part ? part : "", value));
 }
 
 bool reading_extension(struct reading *r, const char *headings_of_until,
@@ -229,7 +235,7 @@ static void learn_ids(const struct reading *r, const struct mention *mention)
     }
 }
 
-/* What is granted to somebody without an upload must reach the later deadlines.
+/* Somebody without an upload may get a score, or an extension for a whole lab.
  */
 static bool may_enrol(const struct reading *r)
 {
@@ -257,8 +263,14 @@ static bool read_mention(struct reading *r, const struct mention *mention,
                                  r->tables->roster);
     }
 
+    if (r->identify) {
+        r->identify(r, mention->identity, mention->match);
+    }
+
     if (r->person >= 0) {
-        learn_ids(r, mention);
+        if (!r->identify || !r->names_submission) {
+            learn_ids(r, mention);
+        }
         return read_part(r) && read_row(r);
     }
     if (r->person == MATCH_SEVERAL) {

@@ -5,6 +5,7 @@
 #ifndef TESTER_GRADE_CLASS_STAFF_ROWS_H
 #define TESTER_GRADE_CLASS_STAFF_ROWS_H
 
+#include "tester/grade/class/matching.h"
 #include "tester/grade/class/staff_tables.h"
 #include "tester/grade/class/table.h"
 
@@ -22,7 +23,11 @@ struct reading {
     char *strangers;   /* rows that fit nobody */
     bool is_grant;     /* each row should change something for somebody */
     bool (*is_wanted)(struct reading *r); /* is the row? NULL: all are */
-    void *context;                        /* for that function and read_row */
+    /* It may change `person` and `names_submission` of a row, given how the
+     * roster has matched it. It may be NULL. */
+    void (*identify)(struct reading *r, const json_t *identity,
+                     struct match match);
+    void *context; /* for those two functions and read_row */
     size_t row;
     int person;
     bool names_submission; /* rather than one of its people */
@@ -70,6 +75,11 @@ bool reading_give(struct reading *r, const char *member, const char *part,
                   time_t value);
 bool reading_give_time(struct reading *r, const char *member, const char *part,
                        const char *text);
+
+/* Read the row's free days, or its further days as seconds, from the column of
+ * these headings. *value becomes -1 if the cell is blank. */
+[[nodiscard]] bool reading_days(const struct reading *r, const char *headings,
+                                bool are_free, time_t *value);
 
 /* Read the row's extension for a part, from the columns of these headings. */
 #define HEADINGS_OF_DAYS      "days extension extensiondays extradays"

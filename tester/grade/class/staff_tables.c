@@ -35,27 +35,24 @@ const char *staff_tables_part(const struct rubric *rubric, const char *name)
     return NULL;
 }
 
-static bool is_chosen(const struct rubric *rubric, const json_t *names,
-                      const struct item *item)
+static bool is_chosen(const struct rubric *rubric,
+                      const struct options *options, const struct item *item)
 {
-    bool is = json_array_size(names) == 0;
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        const char *name = json_string_value(json_array_get(names, i));
-        is |= !name || !staff_tables_part(rubric, name) ||
-              strcasecmp(name, item->part) == 0;
+    bool is = options->name_count == 0;
+    for (int i = 0; i < options->name_count; i++) {
+        is |= !staff_tables_part(rubric, options->names[i]) ||
+              strcasecmp(options->names[i], item->part) == 0;
     }
     return is;
 }
 
-time_t staff_tables_deadline(const struct rubric *rubric, const json_t *names,
-                             const json_t *graded)
+time_t staff_tables_deadline(const struct rubric *rubric,
+                             const struct options *options)
 {
     time_t last = 0;
     for (size_t i = 0; i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
-        if (item->deadline > last &&
-            (!graded || member_flag(graded, item->name)) &&
-            is_chosen(rubric, names, item)) {
+        if (item->deadline > last && is_chosen(rubric, options, item)) {
             last = item->deadline;
         }
     }
@@ -242,6 +239,15 @@ static void compare_with_tag(struct reading *r)
 static bool give_time(struct reading *r, const char *part, char *cell)
 {
     struct student *student = r->tables->roster->people[r->person]->student;
+    const struct options *options = r->tables->options;
+    if (part[0] && options->term.deadline && !options->term.is_converted) {
+        return table_complain(&r->table, r->row,
+                              "this is a time for part %s, but a deadline has "
+                              "one upload and one time; keep only the columns "
+                              "name and submitted",
+                              part);
+    }
+
     const char *tag = tag_cut(cell);
     bool is_clock = fnmatch("*[0-9][0-9][0-9][0-9]*:*", cell, 0) != 0;
     char *date = reading_cell(r, is_clock ? r->date_column : -1);

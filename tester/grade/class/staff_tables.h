@@ -53,10 +53,9 @@ bool staff_tables_add_timed_parts(const struct rubric *rubric, const char *path,
  * such part. The result is borrowed from the rubric. */
 const char *staff_tables_part(const struct rubric *rubric, const char *name);
 
-/* The deadline that a batch with this list of NAMES is for, or 0. A part brings
- * along those that need it, which may be due later and do not count. `graded`
- * is the set of the names of its items, or NULL for all of the rubric's. */
-time_t staff_tables_deadline(const struct rubric *rubric, const json_t *names,
-                             const json_t *graded);
+/* The deadline that a batch with these NAMES is for, or 0. A part brings along
+ * those that need it, which may be due later and do not count. */
+time_t staff_tables_deadline(const struct rubric *rubric,
+                             const struct options *options);
 
 #endif

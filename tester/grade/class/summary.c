@@ -212,42 +212,22 @@ static bool is_for_staff(const json_t *report)
             !standing_accepts(report, ACCEPT_BUDGET));
 }
 
-/* This is what later deadlines need, so lateness must play no part. */
-static void add_outcome(json_t *summary, const json_t *report)
+static void add_not_passed(json_t *summary, const json_t *report)
 {
     const json_t *row;
     char *names = NULL;
     bool any_passed = false;
-    json_t *failed = json_array(), *shares = json_object(),
-           *outcome = json_object();
     for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
-        const char *name = member_text(row, "name");
         bool is_blocked = json_object_get(row, "blocked_by") != NULL;
         if (member_is(row, "verdict", "pass") && !is_blocked) {
             any_passed = true;
         } else if (is_blocked || !member_is(row, "verdict", "not applicable")) {
-            text_add(&names, "%s%s", names ? SUMMARY_SEPARATOR : "", name);
-            json_array_append_new(failed, json_string(name));
-        }
-        if (json_object_get(row, "partial_points")) {
-            member_set_number(shares, name,
-                              member_number(row, "partial_points") /
-                                  member_number(row, "points"));
+            text_add(&names, "%s%s", names ? SUMMARY_SEPARATOR : "",
+                     member_text(row, "name"));
         }
     }
 
-    if (any_passed) {
-        json_object_set_new(outcome, "passed_any", json_true());
-        json_object_set(outcome, "not_passed", failed);
-    }
-    if (json_object_size(shares) > 0) {
-        json_object_set(outcome, "shares", shares);
-    }
-    json_object_set_new(summary, "outcome", outcome);
     member_set_text(summary, "not_passed", any_passed ? names : NOT_PASSED_ALL);
-
-    json_decref(shares);
-    json_decref(failed);
     free(names);
 }
 
@@ -257,9 +237,9 @@ json_t *summary_of(const json_t *report)
         "status",       "score",          "score_before_corrections",
         "parts",        "not_applicable", "not_judged",
         "raft_below",   "late_days_left", "over_budget",
-        "provisional",  "inapplicable",   "passed_later",
+        "provisional",  "inapplicable",   "points",
         "not_passed",   "test_faults",    "unexplained_value",
-        "sources_hash", "kept_from",      NULL};
+        "sources_hash", "difference",     NULL};
     const json_t *row;
     json_t *failed = json_object();
     json_t *summary = json_pack("{s:o}", "failed", failed);
@@ -267,7 +247,7 @@ json_t *summary_of(const json_t *report)
     members_copy(summary, report, names);
     compiler_remarks_prepare(summary, report);
     if (!json_object_get(report, "mistakes")) { /* it is no summary already */
-        add_outcome(summary, report);
+        add_not_passed(summary, report);
     }
     member_set_text(summary, "note", note);
     json_object_set_new(summary, "for_staff",

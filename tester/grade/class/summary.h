@@ -15,7 +15,6 @@
  *     for_staff  much was not tested, or its servers may share memory
  *     alternative  a file that the student may have meant instead
  *     not_passed  the tests whose runs earned nothing, or NOT_PASSED_ALL
- *     outcome   the same for the record (deadline.h), with partial credit
  *     failed    for each test that failed, its mistake or the rule that it
  * broke
  *

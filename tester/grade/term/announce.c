@@ -8,21 +8,12 @@
 #include "tester/util/hash.h"
 #include "tester/util/text.h"
 
-#define SCORES_FORMAT "raftlab-scores/1"
+#define SCORES_FORMAT "raftlab-scores/2"
 
 json_t *announce_last(const struct term *term, const struct due *due)
 {
-    char *path = text_of("%s/" TERM_SCORES, term->record);
-    json_t *scores = due->recorded ? file_json(path) : NULL;
-    json_t *last =
-        json_object_get(json_object_get(scores, "deadlines"), due->name);
-    last = json_is_object(last) && member_is(scores, "format", SCORES_FORMAT)
-               ? json_incref(last)
-               : json_object();
-
-    json_decref(scores);
-    free(path);
-    return last;
+    json_auto_t *last = due->recorded ? term_announced(term, due) : NULL;
+    return json_is_object(last) ? json_incref(last) : json_object();
 }
 
 /* Note the hash of a file, and name it unless the staff have it already. */

@@ -1,7 +1,7 @@
 /* announce.h - tells the staff which files of a term they must import.
  * Layer: tester/grade/term. Not thread-safe; blocks on the disk.
  *
- * record/scores.json has the results (class/results.h) of each deadline when a
+ * record/scores.json has the tally and the remarks of each deadline when a
  * command last reached its end, with the hashes of the files for the platform.
  * No score is derived from it. It changes last, so that an interruption hides
  * no change from the staff. */
@@ -19,7 +19,8 @@ json_t *announce_last(const struct term *term, const struct due *due);
  * changed, and record that. False: a line says why that failed. */
 bool announce(const struct term *term);
 
-/* Only record those results, as for an import. */
+/* Only record them. An import hands over those of class/results.h instead,
+ * which the conversion then reads. */
 bool announce_silently(const struct term *term);
 
 #endif

@@ -4,20 +4,29 @@
 #ifndef TESTER_GRADE_TERM_DECISIONS_H
 #define TESTER_GRADE_TERM_DECISIONS_H
 
-#include "tester/grade/class/staff_tables.h"
-#include "tester/grade/term/term.h"
+#include "tester/grade/class/staff_rows.h"
+#include "tester/grade/term/grants.h"
 
 /* In the column "part": all deadlines of the lab, or the total of this one. */
 #define DECISIONS_ALL   "all"
 #define DECISIONS_TOTAL "total"
 
+#define HEADINGS_OF_GRANTS  "until " HEADINGS_OF_DAYS " " HEADINGS_OF_LATE_DAYS
+#define HEADINGS_OF_AMOUNTS "points score accept"
+
+/* These two print nothing. The second asks whether a row has a cell filled in
+ * under one of these headings, or with NULL under any. */
+bool decisions_exist(const struct term *term);
+bool decisions_have_cell(const struct table *table, size_t row,
+                         const char *headings);
+
 /* Check the headings and the deadline of each row, and say which rows wait. */
 bool decisions_check(const struct term *term);
 
-/* Enter the rows of one deadline into the standings. `earlier` lists the
- * deadlines before it as they were graded, and `lab` is the whole rubric. */
+/* Enter the corrections of one deadline into its standings. Add its extensions
+ * and free days to the grants, for its people on that page of the scorebook. */
 bool decisions_read(const struct term *term, const struct due *due,
-                    const struct staff_tables *tables, const json_t *earlier,
-                    const struct rubric *lab);
+                    const struct staff_tables *tables, size_t page,
+                    struct grants *grants);
 
 #endif

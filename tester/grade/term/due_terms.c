@@ -7,32 +7,44 @@
 
 #include "tester/grade/candidate.h"
 #include "tester/grade/kept_rubric.h"
+#include "tester/grade/precedence.h"
 #include "tester/grade/revision.h"
+#include "tester/grade/term/owners.h"
 #include "tester/run/setup/selection.h"
 #include "tester/util/text.h"
 
 bool (*due_terms_store)(const char *name, const char *value,
                         struct options *options);
 
-static bool name_parts(struct due_terms *own, const struct term *term,
-                       const struct due *due)
+/* An import is still reading its batch, and takes all tests of the kept rubric.
+ */
+static bool choose_tests(struct due_terms *own, const struct term *term,
+                         const struct due *due, struct options *options)
 {
-    const struct rubric *lab = &own->lab;
-    for (size_t i = 0; due->part && i < lab->count; i++) {
-        const char *part = lab->items[i].part;
-        if (i == 0 || strcmp(part, lab->items[i - 1].part) != 0) {
-            words_add(&own->names, part);
-        }
-        if (strcmp(part, due->part) == 0) {
-            return true;
-        }
+    precedence_mark_basic(&own->lab, options);
+    if (due->part) {
+        words_add(&own->names, due->part);
+    }
+    if (due->recorded && !due->tests) {
+        return true;
     }
 
-    if (due->part) {
-        complain("%s leaves no test in part %s, so that cannot be a deadline",
-                 term->course.path, due->part);
+    options->term.tests = &own->tests;
+    if (!owners_list(term, due, &own->lab, &own->tests)) {
+        return false;
     }
-    return !due->part;
+
+    bool has_any = own->is_pinned || due_is_converted(due);
+    for (size_t i = 0; !has_any && i < own->lab.count; i++) {
+        has_any = words_have(own->tests.own, own->lab.items[i].name);
+    }
+    if (!has_any) {
+        complain("no test is left for the deadline %s, since %s has none, or "
+                 "other deadlines have them all; move its folders out of the "
+                 "course",
+                 due->name, term->course.path);
+    }
+    return has_any;
 }
 
 /* A failure shows its seed. That must tell nothing about the seeds of a hidden
@@ -114,8 +126,8 @@ bool due_terms_recall(const json_t *deadline, uint64_t first_seeds[2],
     return true;
 }
 
-static bool pin(struct due_terms *own, const struct due *due,
-                struct options *options)
+static bool pin(struct due_terms *own, const struct term *term,
+                const struct due *due, struct options *options)
 {
     const char *hash = member_text(own->recorded, "rubric_hash");
     own->kept = kept_rubric_path(own->out, hash);
@@ -128,7 +140,11 @@ static bool pin(struct due_terms *own, const struct due *due,
 
     options->grade.kept_rubric = own->kept;
     options->grade.names_recalled = true;
-    options->term.definition = json_object_get(own->recorded, "definition");
+    own->definition =
+        term->is_converting
+            ? revision_definition(&term->course, due->lab)
+            : json_incref(json_object_get(own->recorded, "definition"));
+    options->term.definition = own->definition;
     return true;
 }
 
@@ -151,10 +167,12 @@ bool due_terms_open(struct due_terms *own, const struct term *term,
     options.grade.out = own->out;
     options.grade.expand = true; /* the lab's warnings are printed only once */
     options.term.deadline = due->name;
-    if (!selection_rubric(&options, &own->lab) || !name_parts(own, term, due) ||
+    options.term.is_converted = due_is_converted(due);
+    if (!selection_rubric(&options, &own->lab) ||
+        !choose_tests(own, term, due, &options) ||
         !derive_seeds(own, term, due) ||
         !due_terms_recall(own->recorded, own->first_seeds, &options) ||
-        (own->is_pinned && !pin(own, due, &options))) {
+        (own->is_pinned && !pin(own, term, due, &options))) {
         return false;
     }
 
@@ -167,10 +185,26 @@ void due_terms_close(struct due_terms *own)
 {
     terms_close(&own->terms);
     rubric_free(&own->lab);
+    free(own->tests.own.at);
+    free(own->tests.earlier.at);
     free(own->names.at);
     free(own->out);
     free(own->kept);
     json_decref(own->recorded);
+    json_decref(own->definition);
+}
+
+json_t *due_terms_tests(const struct due_terms *own)
+{
+    const struct rubric *rubric = &own->terms.rubric;
+    json_t *tests = json_object();
+    for (size_t i = 0; i < rubric->count; i++) {
+        if (!rubric->items[i].prerequisite) {
+            member_set_text(tests, rubric->items[i].name,
+                            rubric->items[i].part);
+        }
+    }
+    return tests;
 }
 
 void due_terms_record(const struct due_terms *own, const struct term *term,

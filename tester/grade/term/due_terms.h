@@ -9,6 +9,7 @@
 #ifndef TESTER_GRADE_TERM_DUE_TERMS_H
 #define TESTER_GRADE_TERM_DUE_TERMS_H
 
+#include "tester/grade/due_tests.h"
 #include "tester/grade/term/term.h"
 #include "tester/grade/terms.h"
 #include "tester/util/append.h"
@@ -19,9 +20,10 @@ struct due_terms {
     bool is_pinned, is_rerun;
     /* What the terms borrow: */
     uint64_t first_seeds[2];
-    struct word_list names;
+    struct due_tests tests;
+    struct word_list names; /* its part, if it has one */
     char *out, *kept;
-    json_t *recorded;
+    json_t *recorded, *definition;
 };
 
 /* Close them in any case. They must not move. */
@@ -33,6 +35,9 @@ void due_terms_close(struct due_terms *own);
  */
 void due_terms_record(const struct due_terms *own, const struct term *term,
                       json_t *deadline);
+
+/* The "tests" of that deadline, as in struct due. The caller owns them. */
+json_t *due_terms_tests(const struct due_terms *own);
 
 /* Give these options the seeds and the options of a recorded deadline. They
  * borrow the deadline and the array. */

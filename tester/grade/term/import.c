@@ -240,7 +240,8 @@ static bool may_replace(const char *path, struct bytes table)
 static void name_missing_settings(const struct term *term)
 {
     const char *zone = "";
-    bool carries = false;
+    const char *lab = NULL;
+    bool carries = false, has_later_part = false;
     for (const struct due *due = term->dues; due < term->dues + term->count;
          due++) {
         const json_t *options = json_object_get(due->recorded, "options");
@@ -248,12 +249,20 @@ static void name_missing_settings(const struct term *term)
                    ? member_text(options, "--zone")
                    : zone;
         carries |= member_flag(due->recorded, "carries_days");
+        has_later_part |= due->recorded && due->lab == lab;
+        lab = due->recorded ? due->lab : lab;
     }
 
     if (zone[0] != '\0' && !json_object_get(term->course.top, "zone")) {
         printf("the batches had a zone; for later deadlines, add \"zone\": "
                "\"%s\" to %s\n",
                zone, term->course.path);
+    }
+    if (has_later_part && !term_has_sums(term)) {
+        printf("the grade books now get each deadline's own score; if your "
+               "platform expects the lab's total so far, put \"scores\": "
+               "\"sum\" into %s\n",
+               term->course.path);
     }
     if (carries && !member_flag(term->course.top, "carry_late_days")) {
         printf("the batches carried free days from lab to lab; for later labs, "

@@ -222,6 +222,7 @@ static bool take_in(const struct term *term, const struct due *due)
     struct due_terms own;
     struct uploads uploads = {{NULL}};
     struct records records = {.last = json_incref(due->recorded)};
+    records.roster.is_of_term = true;
     remarks_hold();
     bool ok = due_terms_open(&own, term, due);
     own.terms.options.grade.column = intake_column(term, due, due->recorded);

@@ -1,4 +1,4 @@
-/* lab.c - grades the deadlines of one lab, in their order.
+/* lab.c - grades the deadlines of one lab.
  * Layer: tester/grade/term. See lab.h. */
 #include "tester/grade/term/lab.h"
 
@@ -6,197 +6,103 @@
 
 #include "base/assert.h"
 #include "tester/grade/class/batch.h"
-#include "tester/grade/class/deadline.h"
 #include "tester/grade/class/deadline_file.h"
-#include "tester/grade/class/inherit.h"
+#include "tester/grade/class/review.h"
+#include "tester/grade/lateness.h"
 #include "tester/grade/remarks.h"
-#include "tester/grade/standing.h"
+#include "tester/grade/term/aliases.h"
 #include "tester/grade/term/announce.h"
+#include "tester/grade/term/changes.h"
+#include "tester/grade/term/conversion.h"
 #include "tester/grade/term/decisions.h"
-#include "tester/grade/term/due_terms.h"
+#include "tester/grade/term/due_class.h"
+#include "tester/grade/term/identity.h"
 #include "tester/grade/term/intake.h"
+#include "tester/grade/term/owners.h"
+#include "tester/grade/term/person_rows.h"
 #include "tester/grade/term/publish.h"
-#include "tester/util/files.h"
 #include "tester/util/text.h"
 
-#define STEP_GRADED "graded"
-
-/* One deadline, while it is being graded. */
-struct grading {
+/* The lab has the pages from `first` up to `end` of the scorebook. */
+struct lab {
     const struct term *term;
-    const struct due *due;
-    const json_t *all; /* each deadline of the term, as it will be recorded */
-    size_t now;        /* this one's place there */
-    struct due_terms own;
-    struct records records;
-    char *store; /* term_store_of() */
-    char *book;  /* the path of its copy */
+    struct scorebook scorebook;
+    size_t first, end;
+    json_t *all;               /* for each page, as it will be recorded */
+    struct people *recorded;   /* the people of that list */
+    struct due_class *classes; /* by page */
+    json_t *remarks;           /* by page: those so far */
+    struct grants grants;
 };
 
-/* ---- The class ------------------------------------------------------------*/
+/* ---- Before any test runs -------------------------------------------------*/
 
-/* The folder with an undamaged copy of an upload or a book, borrowed; or NULL.
- */
-static const char *home_of(const struct grading *g, const json_t *kept,
-                           bool (*has)(const json_t *, const char *))
+static bool read_class(struct lab *lab, size_t page)
 {
-    return has(kept, g->store)     ? g->store
-           : has(kept, g->own.out) ? g->own.out
-                                   : NULL;
-}
-
-static void get_class(struct grading *g, const json_t *deadline)
-{
-    struct roster *roster = &g->records.roster;
-    deadline_get_class(deadline, TERM_SOURCES, roster);
-    for (size_t i = 0; i < roster->student_count; i++) {
-        struct student *student = roster->students[i];
-        const char *home = home_of(g, student->facts, intake_has_sources);
-        char *path =
-            home ? text_of("%s/%s", home, student->path) : lab_xstrdup("");
-        free(student->path);
-        student->path = path;
-    }
-}
-
-static bool has_rows_of_class(const struct records *records)
-{
-    bool has = true;
-    for (size_t i = 0; i < records->roster.people_count; i++) {
-        size_t row = records->roster.people[i]->book_row;
-        has &= row == 0 || row < records->book.table.count;
-    }
-    return has;
-}
-
-static bool read_copy_of_book(struct grading *g, const json_t *deadline,
-                              const char *home)
-{
-    const json_t *book = json_object_get(deadline, "book");
-    g->book = text_of("%s/%s", home, member_text(book, "file"));
-    g->own.terms.options.grade.gradebook = g->book;
-
-    struct options options = g->own.terms.options;
-    options.grade.column = intake_column(g->term, g->due, deadline);
-    options.grade.encoding =
-        json_string_value(json_object_get(book, "encoding"));
-    options.grade.old_tables =
-        (const char *[]){member_flag(book, "is_old") ? g->book : NULL, NULL};
-
-    bool is_read = gradebook_read(&g->records.book, &options, "");
-    g->records.book.table.same_ids =
-        json_incref(json_object_get(book, "same_ids"));
-    return is_read;
-}
-
-static bool read_book(struct grading *g, const json_t *deadline)
-{
-    const json_t *book = json_object_get(deadline, "book");
-    const char *home = book ? home_of(g, book, intake_has_book) : NULL;
-    if (home && !read_copy_of_book(g, deadline, home)) {
+    struct page *own = &lab->scorebook.pages[page];
+    struct due_class *class = &lab->classes[page];
+    *class = (struct due_class){lab->term, own->due,
+                                .deadline = json_array_get(lab->all, page)};
+    if (!due_class_open(class)) {
         return false;
     }
 
-    bool is_whole = (home || !book) && has_rows_of_class(&g->records);
-    if (!is_whole) {
-        complain(
-            "the copy of the grade book in %s is damaged; restore it from a "
-            "backup, or put the download and book.csv into %s/" COURSE_UPLOADS
-            "/%s again",
-            g->own.out, g->term->course.folder, g->due->name);
-    }
-    return is_whole;
-}
-
-static bool was_graded_before(const struct grading *g, const struct item *item)
-{
-    bool was = false;
-    for (size_t i = 0; i < json_array_size(g->records.deadlines); i++) {
-        const json_t *earlier = json_array_get(g->records.deadlines, i);
-        for (size_t k = 0; member_at(earlier, "parts", k); k++) {
-            was |= member_is(earlier, "lab", g->due->lab) &&
-                   strcmp(json_string_value(member_at(earlier, "parts", k)),
-                          item->part) == 0;
-        }
-    }
-    return was;
-}
-
-static bool has_own_upload(const struct grading *g, const struct item *item)
-{
-    const struct roster *roster = &g->records.roster;
-    bool has = was_graded_before(g, item);
-    for (size_t i = 0; !has && i < roster->student_count; i++) {
-        has = standing_get(roster->students[i]->standing, "submitted",
-                           item->part) != 0;
-    }
-    return has;
-}
-
-/* Otherwise a late upload would lose only some of its points. */
-static bool has_all_deadlines(const struct grading *g)
-{
-    const struct rubric *rubric = &g->own.terms.rubric;
-    bool has_any = rubric_last_deadline(rubric) != 0;
-    for (const struct item *item = rubric->items;
-         has_any && item < rubric->items + rubric->count; item++) {
-        if (item->deadline == 0 && item->late_penalty != 0 && !item->needs &&
-            !was_graded_before(g, item)) {
-            complain("part %s is first graded at %s, but unlike other parts "
-                     "it could never be late; in %s, give it a \"deadline\", "
-                     "or else \"late_penalty\": 0",
-                     item->part, g->due->name, g->term->course.path);
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Otherwise a forgotten folder would make that part late for the whole class.
- */
-static bool follows_all_deadlines(const struct grading *g, time_t own_deadline)
-{
-    const struct rubric *rubric = &g->own.terms.rubric;
-    for (const struct item *item = rubric->items;
-         item < rubric->items + rubric->count; item++) {
-        if (item->deadline != 0 && item->deadline < own_deadline &&
-            !standing_due_with(rubric, item) && !has_own_upload(g, item)) {
-            complain("part %s was due before %s, but has no uploads; put them "
-                     "into %s/" COURSE_UPLOADS
-                     "/%s, or give that part the same "
-                     "deadline in %s",
-                     item->part, g->due->name, g->term->course.folder,
-                     item->part, g->term->course.path);
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool read_class(struct grading *g)
-{
-    json_t *deadline = json_array_get(g->all, g->now);
-    struct terms *terms = &g->own.terms;
-    g->records.last = json_incref(deadline);
-    json_array_extend(remarks_all(), json_object_get(deadline, "remarks"));
-    get_class(g, deadline);
-
-    /* An imported batch may have graded the parts of several deadlines. */
-    struct staff_tables tables = records_tables(&g->records, terms);
-    if (!read_book(g, deadline) ||
-        !(json_object_get(deadline, "imported") ||
-          (has_all_deadlines(g) &&
-           follows_all_deadlines(g, tables.deadline)))) {
+    struct staff_tables tables =
+        records_tables(&class->records, &class->own.terms);
+    aliases_add(&tables, lab->all, lab->recorded, page);
+    if (!decisions_read(lab->term, own->due, &tables, page, &lab->grants)) {
         return false;
     }
 
-    inherit_aliases(&tables, g->all, g->now);
-    return decisions_read(g->term, g->due, &tables, g->records.deadlines,
-                          &g->own.lab) &&
-           records_complete(&g->records, terms);
+    tally_free(&own->tally);
+    own->tally = tally_begin(class->deadline, tables.roster);
+    own->tally.late_days = (int)tables.rubric->late_days;
+    return true;
 }
 
-/* ---- Afterwards -----------------------------------------------------------*/
+static void note_differences(const struct tally *tally,
+                             const struct roster *roster)
+{
+    for (size_t i = 0; i < tally->count; i++) {
+        double difference = tally->results[i].difference;
+        if (has_points(difference) && difference != 0) {
+            member_set_number(roster->people[i]->standing, "difference",
+                              difference);
+        }
+    }
+}
+
+/* Free days depend on times alone, so each page has them before any is graded.
+ */
+static bool settle_standings(struct lab *lab, size_t page)
+{
+    const struct scorebook *scorebook = &lab->scorebook;
+    const struct tally *tally = &scorebook->pages[page].tally;
+    struct due_class *class = &lab->classes[page];
+    const struct roster *roster = &class->records.roster;
+    const struct rubric *rubric = &class->own.terms.rubric;
+
+    conversion_recall(scorebook, page);
+    note_differences(tally, roster);
+    grants_apply(lab->grants, scorebook, page, roster);
+    identity_review_class(scorebook, page);
+    bool ok = records_complete(&class->records, &class->own.terms);
+
+    for (size_t i = 0; ok && i < tally->count; i++) {
+        const json_t *standing = roster_own_standing(roster->people[i]);
+        if (tally_is_person(tally, i)) {
+            int left = lateness_days_left(standing, rubric);
+            bool has_past =
+                left != NO_LATE_DAYS || grants_span_deadlines(lab->grants);
+            tally->results[i].days_left = left;
+            ok = identity_check(scorebook, (struct person_at){page, i},
+                                has_past && lateness_is_late(standing, rubric));
+        }
+    }
+    return ok;
+}
+
+/* ---- The record -----------------------------------------------------------*/
 
 /* By that hash, the record knows an upload's results under any later program.
  */
@@ -213,91 +119,187 @@ static void add_hashes(json_t *deadline, const json_t *graded)
 }
 
 /* This one file makes a new download, rubric or program the deadline's. */
-static bool record(const struct grading *g)
+static bool record(const struct due_class *class)
 {
-    json_t *deadline = json_deep_copy(json_array_get(g->all, g->now));
-    add_hashes(deadline, records_deadline(&g->records));
-    due_terms_record(&g->own, g->term, deadline);
+    json_t *deadline = json_deep_copy(class->deadline);
+    add_hashes(deadline, class->records.deadline);
 
-    bool ok = json_equal(deadline, g->due->recorded) ||
-              deadline_file_write(g->own.out, TERM_DEADLINE, deadline);
+    /* Until it is run again, a converted deadline keeps the rubric of 0.10. */
+    if (!due_is_converted(class->due) || !class->own.is_pinned) {
+        due_terms_record(&class->own, class->term, deadline);
+    }
+    if (!due_is_converted(class->due)) {
+        json_object_set_new(deadline, "tests", due_terms_tests(&class->own));
+    }
+
+    bool ok = json_equal(deadline, class->due->recorded) ||
+              deadline_file_write(class->own.out, TERM_DEADLINE, deadline);
     json_decref(deadline);
     return ok;
 }
 
-static void say_what_is_pinned(const struct grading *g)
+static void say_what_is_pinned(const struct due_class *class)
 {
-    const json_t *grader = json_object_get(g->due->recorded, "grader");
+    const json_t *grader = json_object_get(class->due->recorded, "grader");
     const char *compiler = member_text(grader, "cc");
-    char *folder = text_for_shell(g->term->course.folder);
-    char *name = text_for_shell(g->due->name);
+    char *folder = text_for_shell(class->term->course.folder);
+    char *name = text_for_shell(class->due->name);
     printf(
         "%s was graded by %s (%s%s%s), and keeps those tests and results; to "
         "run the course's present tests, type: raftlab term %s --rerun %s\n",
-        g->due->name,
-        json_object_get(g->due->recorded, "is_pinned") ? "a batch"
-                                                       : "another program",
+        class->due->name,
+        json_object_get(class->due->recorded, "is_pinned") ? "a batch"
+                                                           : "another program",
         member_text(grader, "program"), compiler[0] ? " with " : "", compiler,
         folder, name);
     free(name);
     free(folder);
 }
 
-static void say_whose_sources_are_lost(const struct roster *roster)
+/* ---- Grading --------------------------------------------------------------*/
+
+/* Returns the number of uploads that leave somebody without any points. */
+static size_t add_up(const struct lab *lab, size_t page)
 {
-    json_t *names = json_array();
-    for (size_t i = 0; i < roster->student_count; i++) {
-        if (roster->students[i]->path[0] == '\0') {
-            json_array_append_new(names,
-                                  json_string(roster->students[i]->name));
+    const struct scorebook *scorebook = &lab->scorebook;
+    const struct tally *tally = &scorebook->pages[page].tally;
+    struct records *records = &lab->classes[page].records;
+    bool has_sums = term_has_sums(lab->term);
+    bool is_converted = due_is_converted(scorebook->pages[page].due);
+    records->book.max_score =
+        has_sums ? scorebook_maximum(scorebook, page) : tally->max_score;
+
+    json_auto_t *unsettled = json_object();
+    for (size_t i = 0; i < tally->count; i++) {
+        const struct person *person = records->roster.people[i];
+        const struct result *result = &tally->results[i];
+        if (person->is_team) {
+            continue;
+        }
+
+        scorebook_add_up(scorebook, (struct person_at){page, i});
+        double points = has_sums ? result->sum : result->score;
+        if (person->book_row != 0 && !result->is_excused &&
+            has_points(points)) {
+            gradebook_enter(&records->book, person, points);
+        }
+        if (person->student && !has_points(result->score) &&
+            !(is_converted && has_points(result->published))) {
+            json_object_set_new(unsettled, person->student->name, json_true());
         }
     }
-
-    if (json_array_size(names) > 0) {
-        remark_on_several(
-            REMARK_NOT_CARRIED, names,
-            "the record lacks these sources, so their results stay, "
-            "but no test can run on them; to supply them, put the "
-            "download into the deadline's folder in uploads");
-    }
-    json_decref(names);
+    return json_object_size(unsettled);
 }
 
-static bool conclude(const struct grading *g, const struct batch *batch)
+static void list_withheld_sums(const struct tally *tally)
 {
-    if (g->own.is_pinned) {
-        say_what_is_pinned(g);
+    for (size_t i = 0; i < tally->count; i++) {
+        const struct result *result = &tally->results[i];
+        if (result->gap[0] != '\0' && !result->is_excused) {
+            char *label = tally_label(tally, i);
+            remark(REMARK_NO_SUM, NULL, "the sum of %s is withheld: %s", label,
+                   result->gap);
+            free(label);
+        }
     }
-    size_t older =
-        remarks_print_news(json_object_get(batch->results.last, "remarks"));
+}
+
+static bool conclude(const struct lab *lab, size_t page,
+                     const struct batch *batch, const json_t *last)
+{
+    const struct due_class *class = &lab->classes[page];
+    if (class->own.is_pinned) {
+        say_what_is_pinned(class);
+    }
+    size_t older = remarks_print_news(json_object_get(last, "remarks"));
     if (older > 0) {
         printf("%zu earlier remark%s to check, in index.html\n", older,
                older == 1 ? " is still there" : "s are still there");
     }
     batch_conclude(batch);
 
-    json_t *results = batch->results.now;
-    json_object_set(results, "remarks", remarks_all());
-    member_set_number(results, "not_graded", (double)batch->not_graded);
-    return term_hand_over(g->term, g->due, STEP_RESULTS, results);
+    json_auto_t *results =
+        json_pack("{s:o, s:O, s:I}", TERM_TALLY,
+                  tally_json(&lab->scorebook.pages[page].tally), "remarks",
+                  remarks_all(), "not_graded", (json_int_t)batch->not_graded);
+    return term_hand_over(lab->term, class->due, STEP_RESULTS, results);
 }
 
-static bool grade_class(struct grading *g)
+static bool publish_scores(const struct lab *lab, size_t page,
+                           struct batch *batch)
 {
-    char *out = publish_folder(g->term, g->due);
-    struct batch batch = {&g->own.terms,
-                          &g->records,
-                          out,
-                          g->term->record,
-                          g->own.is_pinned  ? RERUN_NONE
-                          : g->own.is_rerun ? RERUN_DOUBTFUL
-                                            : RERUN_LAZILY,
-                          .is_preview = g->term->options->grade.check};
-    say_whose_sources_are_lost(&g->records.roster);
+    const struct due_class *class = &lab->classes[page];
+    json_auto_t *last = announce_last(lab->term, class->due);
+    struct tally told;
+    if (!tally_read(&told, json_object_get(last, TERM_TALLY))) {
+        tally_read(&told, class->due->conversion);
+    }
+    changes_list(&lab->scorebook, page, batch, &told);
+    tally_free(&told);
 
-    bool ok = batch_grade(&batch, announce_last(g->term, g->due)) &&
-              (batch.is_preview || (record(g) && publish(&batch))) &&
-              conclude(g, &batch);
+    batch->not_graded = add_up(lab, page);
+    review_class(batch->class, &class->records, batch->out);
+    if (term_has_sums(lab->term)) {
+        list_withheld_sums(&lab->scorebook.pages[page].tally);
+    }
+    if (page + 1 == lab->end) {
+        owners_remark_on_rest(lab->term, class->due, &class->own.lab);
+    }
+
+    return (batch->is_preview || (record(class) && publish(batch))) &&
+           conclude(lab, page, batch, last);
+}
+
+/* The kept rubric of 0.10 also has the tests of the earlier deadlines. That of
+ * an imported batch may lack them. */
+static bool repeats_earlier_tests(const struct lab *lab, size_t page)
+{
+    const struct due_terms *own = &lab->classes[page].own;
+    bool does = page == lab->first;
+    for (size_t i = 0; i < own->terms.whole.count; i++) {
+        does |= words_have(own->tests.earlier, own->terms.whole.items[i].name);
+    }
+    return does;
+}
+
+static bool convert_scores(const struct lab *lab, size_t page)
+{
+    const struct page *own = &lab->scorebook.pages[page];
+    if (due_is_converted(own->due) && !own->due->conversion &&
+        !(conversion_has_no_news(&lab->scorebook, page,
+                                 &lab->classes[page].records.roster) &&
+          conversion_compare(&lab->scorebook, page,
+                             repeats_earlier_tests(lab, page)))) {
+        return false;
+    }
+
+    json_auto_t *results =
+        json_pack("{s:o}", TERM_TALLY, tally_json(&own->tally));
+    return term_hand_over(lab->term, own->due, STEP_CONVERTED, results);
+}
+
+static bool grade_class(struct lab *lab, size_t page)
+{
+    struct due_class *class = &lab->classes[page];
+    printf("%s%s:\n", page > 0 ? "\n" : "", class->due->name);
+    fflush(stdout);
+
+    char *out = publish_folder(lab->term, class->due);
+    struct batch batch = {&class->own.terms,
+                          &class->records,
+                          out,
+                          lab->term->record,
+                          class->own.is_pinned  ? RERUN_NONE
+                          : class->own.is_rerun ? RERUN_DOUBTFUL
+                                                : RERUN_LAZILY,
+                          .is_preview = lab->term->options->grade.check};
+
+    bool ok = batch_grade(&batch);
+    if (ok) {
+        person_rows_add(&batch, &lab->scorebook.pages[page].tally);
+        ok = lab->term->is_converting ? convert_scores(lab, page)
+                                      : publish_scores(lab, page, &batch);
+    }
     batch_free(&batch);
     free(out);
     return ok;
@@ -305,69 +307,68 @@ static bool grade_class(struct grading *g)
 
 /* ---- All deadlines --------------------------------------------------------*/
 
-/* `graded` lists the deadlines so far, and gains this one. */
-static bool grade_deadline(struct grading *g, json_t *graded)
+/* Each page has a list of remarks of its own. */
+static bool for_pages(struct lab *lab, bool (*step)(struct lab *, size_t))
 {
-    printf("%s%s:\n", g->now > 0 ? "\n" : "", g->due->name);
-    fflush(stdout);
-    remarks_hold();
-    g->records.deadlines = json_incref(graded);
-    g->store = term_store_of(g->term, g->due);
+    bool ok = true;
+    for (size_t page = lab->first; ok && page < lab->end; page++) {
+        json_t *remarks = json_array_get(lab->remarks, page);
+        remarks_hold();
+        json_array_extend(remarks_all(), remarks);
 
-    bool ok = due_terms_open(&g->own, g->term, g->due) && read_class(g) &&
-              grade_class(g);
-    records_free(&g->records);
-    due_terms_close(&g->own);
-    free(g->store);
-    free(g->book);
+        ok = step(lab, page);
+        json_array_set_new(lab->remarks, page, json_copy(remarks_all()));
+    }
     return ok;
 }
 
-static json_t *all_deadlines(const struct term *term)
+static struct lab lab_open(const struct term *term, const char *name)
 {
-    json_t *all = json_array();
-    for (const struct due *due = term->dues; due < term->dues + term->count;
-         due++) {
-        if (due_is_graded(due)) {
-            json_t *news = term_take_over(term, due, STEP_INTAKE);
-            json_array_append(all, news ? news : due->recorded);
-            json_decref(news);
-        }
-    }
-    return all;
-}
+    struct lab lab = {term,
+                      scorebook_open(term, term->is_converting ? STEP_CONVERTED
+                                                               : STEP_RESULTS),
+                      .all = json_array(), .remarks = json_array()};
 
-static bool has_later_lab(const json_t *all, const char *lab)
-{
-    return !member_is(json_array_get(all, json_array_size(all) - 1), "lab",
-                      lab);
-}
-
-bool lab_grade(const struct term *term, const char *lab)
-{
-    json_t *all = all_deadlines(term), *graded = json_array();
-    bool ok = true;
-    for (const struct due *due = term->dues;
-         ok && due < term->dues + term->count; due++) {
-        if (!due_is_graded(due)) {
-            continue;
-        }
-
-        size_t now = json_array_size(graded);
-        if (strcmp(due->lab, lab) == 0) {
-            ok = grade_deadline(&(struct grading){term, due, all, .now = now},
-                                graded) &&
-                 (!has_later_lab(all, lab) ||
-                  term_hand_over(term, due, STEP_GRADED,
-                                 json_array_get(graded, now)));
-            LAB_ASSERT(!ok || json_array_size(graded) == now + 1);
-        } else if (json_array_append_new(
-                       graded, term_take_over(term, due, STEP_GRADED)) != 0) {
-            break; /* that lab comes later */
+    for (size_t i = 0; i < lab.scorebook.count; i++) {
+        const struct due *due = lab.scorebook.pages[i].due;
+        json_auto_t *news = term_take_over(term, due, STEP_INTAKE);
+        json_array_append(lab.all, news ? news : due->recorded);
+        json_array_append_new(lab.remarks, json_array());
+        if (strcmp(due->lab, name) == 0) {
+            lab.first = lab.end == 0 ? i : lab.first;
+            lab.end = i + 1;
         }
     }
 
-    json_decref(graded);
-    json_decref(all);
+    LAB_ASSERT(json_array_size(lab.all) == lab.scorebook.count);
+    lab.recorded = people_join(lab.all);
+    lab.classes =
+        lab_xcalloc(lab.scorebook.count + 1, sizeof(struct due_class));
+    return lab;
+}
+
+static void lab_close(struct lab *lab)
+{
+    for (size_t page = lab->first; page < lab->end; page++) {
+        due_class_close(&lab->classes[page]);
+    }
+    free(lab->classes);
+    free(lab->grants.at);
+    people_free(lab->recorded);
+    scorebook_free(&lab->scorebook);
+    json_decref(lab->remarks);
+    json_decref(lab->all);
+}
+
+bool lab_grade(const struct term *term, const char *name)
+{
+    struct lab lab = lab_open(term, name);
+    bool ok = for_pages(&lab, read_class);
+    if (ok) {
+        scorebook_join(&lab.scorebook, lab.all);
+        ok = for_pages(&lab, settle_standings) && for_pages(&lab, grade_class);
+    }
+
+    lab_close(&lab);
     return ok;
 }

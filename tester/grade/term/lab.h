@@ -1,4 +1,4 @@
-/* lab.h - grades the deadlines of one lab, in their order.
+/* lab.h - grades the deadlines of one lab.
  * Layer: tester/grade/term. Not thread-safe; it blocks until all is done, and
  * prints what happens. It needs the program of the lab.
  *
@@ -11,7 +11,8 @@
 
 /* Call it after the intake of all labs, and after this function for the earlier
  * ones. Each deadline hands over its results (announce.h). Their "not_graded"
- * counts the submissions without a score. False: a line says what is wrong. */
-bool lab_grade(const struct term *term, const char *lab);
+ * counts the uploads without a score. While the term is converting, they hand
+ * over only their tallies (conversion.h). False: a line says what is wrong. */
+bool lab_grade(const struct term *term, const char *name);
 
 #endif

@@ -202,11 +202,14 @@ void old_decisions_move(json_t *deadline, json_t *seen, FILE *to)
     json_t *upload, *uploads = json_object_get(deadline, "uploads");
     json_object_foreach(uploads, name, upload)
     {
-        move_all((struct holder){deadline, upload, "name", name,
-                                 key_of_upload(deadline, name), seen, to});
+        /* Under "name", a team's upload could mean the member who made it. */
+        char *key = key_of_upload(deadline, name);
+        bool is_team = strchr(key, '/') != strrchr(key, '/');
+        move_all((struct holder){deadline, upload,
+                                 is_team ? "submission" : "name", name, key,
+                                 seen, to});
     }
 
-    /* Under this heading, a name never means the whole team. */
     json_t *person;
     for (size_t i = 0; (person = member_at(deadline, "people", i)); i++) {
         json_t *own = json_object_get(person, "own");

@@ -11,7 +11,8 @@
 /* Take the extensions and corrections out of a deadline (class/deadline.h), and
  * write them as rows under these headings. `seen` is an object that begins
  * empty for each lab, by which a row that a later batch repeats counts once. */
-#define OLD_DECISIONS_HEADINGS DECISIONS_HEADINGS ",part,late days,student"
+#define OLD_DECISIONS_HEADINGS                                                 \
+    DECISIONS_HEADINGS ",part,late days,student,submission"
 void old_decisions_move(json_t *deadline, json_t *seen, FILE *to);
 
 #endif

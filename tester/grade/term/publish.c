@@ -8,6 +8,7 @@
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/grade_folder.h"
 #include "tester/grade/remarks.h"
+#include "tester/grade/term/person_rows.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/util/files.h"
 #include "tester/util/hash.h"
@@ -164,7 +165,8 @@ static bool write_all(struct batch *batch, const json_t *stale,
         folder_clear(out, *name);
     }
 
-    if (!mirror(batch, stale) || !batch_write_pages(batch) ||
+    if (!mirror(batch, stale) || !person_rows_write_feedback(batch) ||
+        !batch_write_pages(batch) ||
         (book.size > 0 && !file_write(out, OUT_BOOK, book)) ||
         !batch_write_grades(batch)) {
         return false;
@@ -189,9 +191,10 @@ bool publish(struct batch *batch)
     bool is_whole = file_read(path, SIZE_MAX, &old) && old.size > 0;
     json_t *stale = stale_reports(batch, is_whole);
 
-    bool ok = (is_whole && bytes_equal(old, bytes_of_text(stamp)) &&
-               json_array_size(stale) == 0) ||
-              write_all(batch, stale, text, content);
+    bool ok =
+        (is_whole && bytes_equal(old, bytes_of_text(stamp)) &&
+         json_array_size(stale) == 0 && person_rows_have_feedback(batch)) ||
+        write_all(batch, stale, text, content);
 
     json_decref(stale);
     bytes_free(&old);

@@ -6,7 +6,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/assert.h"
 #include "tester/grade/class/deadline_file.h"
+#include "tester/grade/term/conversion.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/append.h"
 #include "tester/util/files.h"
@@ -97,6 +99,40 @@ bool due_is_graded(const struct due *due)
     return due->uploads || due->recorded;
 }
 
+bool due_is_converted(const struct due *due)
+{
+    return due->recorded && !json_object_get(due->recorded, "tests");
+}
+
+bool due_has_part(const struct due *due, const char *part)
+{
+    const char *name;
+    json_t *own;
+    json_object_foreach(due->tests, name, own)
+    {
+        if (member_is(due->tests, name, part)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct due *term_part(const struct term *term, const char *lab,
+                            const char *part)
+{
+    const struct due *due = term->dues;
+    while (due->lab != lab || (due->part && strcmp(due->part, part) != 0)) {
+        due++;
+        LAB_ASSERT(due < term->dues + term->count);
+    }
+    return due;
+}
+
+bool term_has_sums(const struct term *term)
+{
+    return !member_is(term->course.top, "scores", "deadline");
+}
+
 /* ---- Folders --------------------------------------------------------------*/
 
 static bool is_litter(const char *entry)
@@ -143,16 +179,26 @@ static bool add_uploads(struct term *term, const char *path, const char *name)
     return true;
 }
 
+static json_t *announced(const struct term *term, const char *name)
+{
+    char *path = text_of("%s/" TERM_SCORES, term->record);
+    json_auto_t *scores = file_json(path);
+    free(path);
+    return json_incref(
+        json_object_get(json_object_get(scores, "deadlines"), name));
+}
+
+json_t *term_announced(const struct term *term, const struct due *due)
+{
+    return announced(term, due->name);
+}
+
 /* A deadline is entered last, so a folder without one was never graded. Only
  * the list of scores can tell that from a loss of that file. */
 static bool was_announced(const struct term *term, const char *name)
 {
-    char *path = text_of("%s/" TERM_SCORES, term->record);
-    json_t *scores = file_json(path);
-    bool was = json_object_get(json_object_get(scores, "deadlines"), name);
-    json_decref(scores);
-    free(path);
-    return was;
+    json_auto_t *results = announced(term, name);
+    return results != NULL;
 }
 
 static bool add_recorded(struct term *term, const char *path, const char *name)
@@ -225,6 +271,7 @@ bool term_open(struct term *term, const struct options *options,
 
     find_dues(term);
     return add_each(term, lab_xstrdup(term->record), add_recorded) &&
+           conversion_read(term) &&
            add_each(term, text_of("%s/" COURSE_UPLOADS, folder), add_uploads);
 }
 
@@ -235,11 +282,23 @@ void term_close(struct term *term)
         free(due->part);
         free(due->uploads);
         json_decref(due->recorded);
+        json_decref(due->tests);
+        json_decref(due->conversion);
     }
     free(term->dues);
     free(term->decisions);
     free(term->record);
     course_free(&term->course);
+}
+
+void term_begin_conversion(struct term *term)
+{
+    LAB_ASSERT(term->options->grade.check && !term->options->term.rerun);
+    term->is_converting = true;
+    for (struct due *due = term->dues; due < term->dues + term->count; due++) {
+        free(due->uploads);
+        due->uploads = NULL;
+    }
 }
 
 char *term_record_of(const struct term *term, const struct due *due)

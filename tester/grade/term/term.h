@@ -19,14 +19,17 @@
 #define TERM_DEADLINE "deadline.json" /* in record/NAME */
 #define TERM_SOURCES  "sources"       /* likewise */
 #define TERM_SCORES   "scores.json"   /* in record: announce.h */
+#define TERM_TALLY    "tally"         /* a member of results: tally.h */
 
 /* Each lab, and each of its parts, can be a deadline. */
 struct due {
     char *name;
     const char *lab;
-    char *part;       /* the last that it grades; NULL: the whole lab */
-    char *uploads;    /* the path of its folder; NULL: it has none */
-    json_t *recorded; /* as it was last graded (class/deadline.h); or NULL */
+    char *part;         /* the last that it grades; NULL: the whole lab */
+    char *uploads;      /* the path of its folder; NULL: it has none */
+    json_t *recorded;   /* as it was last graded (class/deadline.h); or NULL */
+    json_t *tests;      /* then: the part of each test that earns points here */
+    json_t *conversion; /* its tally in conversion.h's file; or NULL */
 };
 
 struct term {
@@ -37,6 +40,7 @@ struct term {
     const char *scratch;
     struct due *dues; /* in the order of the labs, and of their parts */
     size_t count;
+    bool is_converting; /* see term_begin_conversion() */
 };
 
 /* The scratch folder is borrowed, and may be NULL. Close the term in any case.
@@ -47,6 +51,27 @@ void term_close(struct term *term);
 
 /* Has it uploads, now or in the record? */
 bool due_is_graded(const struct due *due);
+
+/* Did 0.10 or a batch grade it first? See conversion.h. */
+bool due_is_converted(const struct due *due);
+
+/* Has it been graded with a test of this part? */
+bool due_has_part(const struct due *due, const char *part);
+
+/* Do its grade books get each lab's sum, instead of the deadline's score? */
+bool term_has_sums(const struct term *term);
+
+/* Forget all that is newer than the record: the folders in uploads, and edits
+ * of a converted deadline's rubric. */
+void term_begin_conversion(struct term *term);
+
+/* What TERM_SCORES has for a deadline, whatever its format. The caller owns it.
+ * NULL: there is nothing; nothing is printed. */
+json_t *term_announced(const struct term *term, const struct due *due);
+
+/* The deadline of a part of one of the term's labs, or else that of the lab. */
+const struct due *term_part(const struct term *term, const char *lab,
+                            const char *part);
 
 /* The deadline of this name, in any case of letters; NULL if there is none.
  * Nothing is printed. */

@@ -142,76 +142,86 @@ static bool check_columns(struct course *course, json_t *columns)
                          "the grade book, as in {\"2A\": \"Elections\"}");
 }
 
+static bool check_choice(struct course *course, const char *key,
+                         const char *one, const char *other)
+{
+    return member_is(course->top, key, one) ||
+           member_is(course->top, key, other) ||
+           wrong(course, ".%s: must be \"%s\" or \"%s\"", key, one, other);
+}
+
+static bool check_member(struct course *course, const char *key, json_t *value)
+{
+    enum dialect dialect;
+    if (strcmp(key, "secret") == 0) {
+        return json_string_length(value) >= RUBRIC_SECRET_MIN ||
+               wrong(course,
+                     ".secret: must be at least %d characters that nobody "
+                     "can guess",
+                     RUBRIC_SECRET_MIN);
+    }
+    if (strcmp(key, "tests") == 0) {
+        return check_tests(course, value);
+    }
+    if (strcmp(key, "given") == 0) {
+        return check_given(course, value);
+    }
+    if (strcmp(key, "given_parts") == 0) {
+        return check_given_parts(course, value);
+    }
+    if (strcmp(key, "compiler") == 0) {
+        return compiler_version_named(member_text(course->top, key)).major ||
+               wrong(course, ".compiler: must be gcc or clang with its major "
+                             "version, such as \"gcc 12\"");
+    }
+    if (strcmp(key, "std") == 0) {
+        return dialect_named(member_text(course->top, key), &dialect) ||
+               wrong(course, ".std: must be " DIALECT_CHOICES);
+    }
+    if (strcmp(key, "zone") == 0) {
+        return is_zone(value) ||
+               wrong(course,
+                     ".zone: must be a zone such as \"America/New_York\" "
+                     "that this machine's tzdata has");
+    }
+    if (strcmp(key, "seeds_by_lab") == 0 ||
+        strcmp(key, "carry_late_days") == 0) {
+        return json_is_boolean(value) ||
+               wrong(course, ".%s: must be true or false", key);
+    }
+    if (strcmp(key, "encoding") == 0) {
+        return json_string_length(value) > 0 ||
+               wrong(course, ".encoding: must be the name of a code page, such "
+                             "as \"windows-1250\"");
+    }
+    if (strcmp(key, "dates") == 0) {
+        return check_choice(course, key, "dmy", "mdy");
+    }
+    if (strcmp(key, "scores") == 0) {
+        return check_choice(course, key, "deadline", "sum");
+    }
+    if (strcmp(key, "columns") == 0) {
+        return check_columns(course, value);
+    }
+
+    return strcmp(key, "format") == 0 || strcmp(key, "labs") == 0 ||
+           strcmp(key, "note") == 0 ||
+           wrong(course,
+                 ".%s: unknown member; allowed here: format secret labs tests "
+                 "given given_parts seeds_by_lab std compiler zone dates "
+                 "encoding columns scores carry_late_days. A rubric's members "
+                 "go into its lab",
+                 key);
+}
+
 static bool check_members(struct course *course)
 {
     const char *key;
     json_t *value;
     json_object_foreach(course->top, key, value)
     {
-        if (strcmp(key, "secret") == 0) {
-            if (json_string_length(value) < RUBRIC_SECRET_MIN) {
-                return wrong(course,
-                             ".secret: must be at least %d characters that "
-                             "nobody can guess",
-                             RUBRIC_SECRET_MIN);
-            }
-        } else if (strcmp(key, "tests") == 0) {
-            if (!check_tests(course, value)) {
-                return false;
-            }
-        } else if (strcmp(key, "given") == 0) {
-            if (!check_given(course, value)) {
-                return false;
-            }
-        } else if (strcmp(key, "given_parts") == 0) {
-            if (!check_given_parts(course, value)) {
-                return false;
-            }
-        } else if (strcmp(key, "compiler") == 0) {
-            if (!compiler_version_named(member_text(course->top, key)).major) {
-                return wrong(course, ".compiler: must be gcc or clang with its "
-                                     "major version, such as \"gcc 12\"");
-            }
-        } else if (strcmp(key, "std") == 0) {
-            enum dialect dialect;
-            if (!dialect_named(member_text(course->top, key), &dialect)) {
-                return wrong(course, ".std: must be " DIALECT_CHOICES);
-            }
-        } else if (strcmp(key, "zone") == 0) {
-            if (!is_zone(value)) {
-                return wrong(
-                    course,
-                    ".zone: must be a zone such as "
-                    "\"America/New_York\" that this machine's tzdata has");
-            }
-        } else if (strcmp(key, "seeds_by_lab") == 0 ||
-                   strcmp(key, "carry_late_days") == 0) {
-            if (!json_is_boolean(value)) {
-                return wrong(course, ".%s: must be true or false", key);
-            }
-        } else if (strcmp(key, "encoding") == 0) {
-            if (json_string_length(value) == 0) {
-                return wrong(course, ".encoding: must be the name of a code "
-                                     "page, such as \"windows-1250\"");
-            }
-        } else if (strcmp(key, "dates") == 0) {
-            if (!member_is(course->top, key, "dmy") &&
-                !member_is(course->top, key, "mdy")) {
-                return wrong(course, ".dates: must be \"dmy\" or \"mdy\"");
-            }
-        } else if (strcmp(key, "columns") == 0) {
-            if (!check_columns(course, value)) {
-                return false;
-            }
-        } else if (strcmp(key, "format") != 0 && strcmp(key, "labs") != 0 &&
-                   strcmp(key, "note") != 0) {
-            return wrong(
-                course,
-                ".%s: unknown member; allowed here: format secret "
-                "labs tests given given_parts seeds_by_lab std compiler "
-                "zone dates encoding columns carry_late_days. A "
-                "rubric's members go into its lab",
-                key);
+        if (!check_member(course, key, value)) {
+            return false;
         }
     }
     return true;

@@ -485,6 +485,13 @@ time_t rubric_last_deadline(const struct rubric *rubric)
     return last;
 }
 
+void item_make_prerequisite(struct item *item)
+{
+    item->prerequisite = true;
+    item->points = 0;
+    item->deadline = 0;
+}
+
 unsigned item_roles(const struct item *item)
 {
     unsigned roles = 0;

@@ -33,6 +33,8 @@ const struct setting rubric_settings[] = {
     {"needs", IN_PART | IN_ROW, SETTING_TEXT, OF_ITEM(needs),
      .traits = HASHED_IN_PLACE | KEEPS_RUNS},
     {"gate", IN_ROW, OF_ITEM(gate), .traits = KEEPS_RUNS},
+    {"prerequisite", IN_ROW, SETTING_FLAG, OF_ITEM(prerequisite),
+     .traits = KEEPS_RUNS},
     {"total", IN_PART | IN_ROW, .type = SETTING_SPECIAL},
     {"only_races", IN_ROW, SETTING_FLAG, OF_ITEM(only_races),
      .traits = HASHED_IN_PLACE, .kinds = 1 << ITEM_RACES,

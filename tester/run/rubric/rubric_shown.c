@@ -6,9 +6,8 @@
 
 #include "base/bytes.h"
 
-/* Does this item decide whether that part passes, for the items that need it?
- * The gate does, or else every item: see sheet_blocker() in grade/sheet.c. */
-static bool decides(const struct rubric *rubric, const struct item *item,
+/* sheet_blocker() in grade/sheet.c applies this rule. */
+bool rubric_decides(const struct rubric *rubric, const struct item *item,
                     const char *part)
 {
     if (!part || strcmp(item->part, part) != 0) {
@@ -41,7 +40,7 @@ static bool is_told_by_races(const struct rubric *rubric,
 static bool tells_of(const struct rubric *rubric, const struct item *item,
                      const struct item *other)
 {
-    return decides(rubric, other, item->needs) ||
+    return rubric_decides(rubric, other, item->needs) ||
            (item->kind == ITEM_RACES && is_told_by_races(rubric, item, other));
 }
 

@@ -22,6 +22,7 @@ enum { RANDOM_BYTES = 32, HEX_BYTES = 2 * RANDOM_BYTES + 1 };
     "  \"secret\": \"%.32s\",\n"                                               \
     "  \"seeds_by_lab\": true,\n"                                              \
     "  \"std\": \"%s\",\n"                                                     \
+    "  \"scores\": \"deadline\",\n"                                            \
     "  \"labs\": {\n"                                                          \
     "    \"0-warmup\": {},\n"                                                  \
     "    \"raft\": {}\n"                                                       \

@@ -134,6 +134,7 @@ struct options {
         /* Those that a batch recorded before 0.10. It ends with NULL. */
         const char *const *old_tables;
         const char *column, *zone, *dates;
+        const char *due_parts; /* --deadline: grade/due_tests.h */
         const char *batch; /* appeal: the folder whose options apply */
         bool rubric_given; /* even as the built-in one */
         bool check;        /* batch: only unpack and compile; term: preview */
@@ -150,6 +151,8 @@ struct options {
         const char *rerun; /* a deadline or a lab; NULL: none */
         /* Of the deadline that is being graded; NULL outside a term: */
         const char *deadline;
+        const struct due_tests *tests; /* NULL: all of the kept rubric */
+        bool is_converted;             /* grade/term/conversion.h */
         const uint64_t *first_seeds; /* as in struct rubric */
         /* The lab as the course defined it when the rubric was kept; see
          * grade/revision.h. NULL: that rubric applies as it is. */

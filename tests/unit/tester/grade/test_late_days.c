@@ -19,10 +19,7 @@ enum { DAY_S = 86400, DAY_0 = 1798675200, ITEMS = 3 };
     "'A': [{'test': '$a', " DAY_10 "}], 'S': [{'test': '$b', 'needs': 'A'}],"  \
     "'B': [{'test': '$c', " DAY_20 "}]"
 
-/* The members of an upload for the first deadline. */
-#define FIRST     "'deadline': 10, 'due': {'$a': true, '$b': true}"
-#define CAME(day) "'handed_in': true, 'submitted': {'': " #day "}"
-#define PASSED    "'passed': {'$a': true, '$b': true}"
+#define CAME(day) "'submitted': {'': " #day "}"
 
 struct example {
     const char *name, *standing;
@@ -68,15 +65,8 @@ static json_t *lateness_of(const json_t *standing, const struct rubric *rubric)
         json_pack("{s:i}", "left", lateness_of_items(standing, rubric, late));
 
     for (size_t i = 0; i < rubric->count; i++) {
-        time_t of_part =
-            lateness_time_of_part(standing, rubric, rubric->items[i].part);
         append(all, "days", late[i].days);
         append(all, "free", late[i].free_days);
-        append(all, "unavoidable", late[i].unavoidable_days);
-        append(all, "repaired_before", late[i].repaired == REPAIRED_BEFORE);
-        append(all, "repaired_now", late[i].repaired == REPAIRED_NOW);
-        append(all, "part_time",
-               of_part ? (double)(of_part - DAY_0) / DAY_S : 0);
     }
     return all;
 }
@@ -87,11 +77,8 @@ static void check(const struct example *examples, size_t count)
         struct rubric rubric =
             example_rubric(at->top ? at->top : "'late_penalty': 0.25",
                            at->parts ? at->parts : PARTS);
-        json_t *standing = example_json(at->standing), *upload;
+        json_t *standing = example_json(at->standing);
         count_seconds(standing);
-        for (size_t i = 0; (upload = member_at(standing, "uploads", i)); i++) {
-            count_seconds(upload);
-        }
 
         json_t *lateness = lateness_of(standing, &rubric);
         example_expect(at->name, lateness, at->lateness);
@@ -132,73 +119,11 @@ START_TEST(days_count_from_the_deadline_with_its_longest_extension)
         {"extensions do not add up",
          CAME(15) ", 'extra_days': {'': 1, 'A': 3}, 'extension': {'': 2}",
          .lateness = "'days': [2, 2, 0]"},
-        {"an earlier batch granted one",
-         CAME(15) ", 'uploads': [{'extension': {'A': 4}}]",
-         .lateness = "'days': [1, 1, 0]"},
         {"a part has a time of its own", "'submitted': {'': 22, 'A': 11}",
-         .lateness = "'days': [1, 1, 2], 'part_time': [11, 0, 0]"},
+         .lateness = "'days': [1, 1, 2]"},
         {"which precedes that of the needed part",
          "'submitted': {'': 22, 'A': 11, 'S': 13}",
-         .lateness = "'days': [1, 3, 2], 'part_time': [11, 13, 0]"},
-    };
-    check(examples, ROWS(examples));
-}
-END_TEST
-
-START_TEST(a_test_counts_from_the_cheapest_upload_that_passed_it)
-{
-    static const struct example examples[] = {
-        {"its own",
-         CAME(22) ", 'uploads': [{" FIRST "," CAME(11) "," PASSED "}]",
-         .lateness = "'days': [1, 1, 2], 'repaired_now': [0, 0, 0], "
-                     "'part_time': [11, 0, 0]"},
-        {"the present one",
-         CAME(13) ", 'uploads': [{" FIRST
-                  "," CAME(11) ", 'passed': {'$b': true}}]",
-         .lateness = "'days': [3, 1, 0], 'unavoidable': [1, 1, 0], "
-                     "'repaired_now': [1, 0, 0]"},
-        {"one between them",
-         CAME(22) ", 'uploads': [{" FIRST
-                  "," CAME(11) "}, {" CAME(13) "," PASSED "}]",
-         .lateness = "'days': [3, 3, 2], 'repaired_before': [1, 1, 0]"},
-        {"a repair on the same day adds nothing",
-         CAME(11) ", 'uploads': [{" FIRST "," CAME(10.5) "}]",
-         .lateness = "'days': [1, 1, 0], 'repaired_now': [0, 0, 0]"},
-        {"of two that cost the same, the earlier",
-         CAME(13) ", 'uploads': [{" FIRST
-                  "," CAME(11) "}, {" CAME(13) "," PASSED "}]",
-         .lateness = "'repaired_now': [0, 0, 0]"},
-        {"one before it was due",
-         CAME(25) ", 'uploads': [{" FIRST
-                  "," CAME(21) ", 'passed': {'$c': true}}]",
-         .lateness = "'days': [15, 15, 1], 'unavoidable': [11, 11, 1]"},
-        {"a batch without times deducts nothing",
-         CAME(22) ", 'uploads': [{" FIRST
-                  ", 'handed_in': true, 'passed': {'$a': true, '$c': true}}]",
-         .lateness = "'days': [0, 12, 0]"},
-        {"a repair at an unknown time counts as its own upload",
-         "'uploads': [{" FIRST "," CAME(11) "}]",
-         .lateness = "'days': [1, 1, 0]"},
-        {"a repair came with the last of its parts",
-         "'submitted': {'B': 14}, 'uploads': [{" FIRST "," CAME(11) "}]",
-         .lateness = "'days': [4, 4, 0]"},
-        {"a punctual part came at its deadline",
-         "'submitted': {'B': true}, 'uploads': [{" FIRST "," CAME(11) "}]",
-         .lateness = "'days': [10, 10, 0]"},
-        {"so did a punctual upload",
-         CAME(true) ", 'uploads': [{" FIRST "," CAME(11) "}]",
-         .lateness = "'days': [10, 10, 0]"},
-        {"unless it is for the same deadline",
-         CAME(true) ", 'deadline': 10, 'uploads': [{" FIRST "," CAME(11) "}]",
-         .lateness = "'days': [1, 1, 0]"},
-        {"a general time precedes those of other parts",
-         "'submitted': {'': 13, 'B': 22}, 'uploads': [{" FIRST
-         "," CAME(11) "}]",
-         .lateness = "'days': [3, 3, 2]"},
-        {"the staff set the part's time later",
-         "'submitted': {'': 22, 'A': 12}, 'uploads': [{" FIRST
-         "," CAME(15) "}]",
-         .lateness = "'days': [2, 2, 2], 'part_time': [12, 0, 0]"},
+         .lateness = "'days': [1, 3, 2]"},
     };
     check(examples, ROWS(examples));
 }
@@ -206,7 +131,7 @@ END_TEST
 
 #define GRANTS(days) "'late_penalty': 0.25, 'late_days': " #days
 
-START_TEST(free_days_are_spent_in_the_order_of_the_term)
+START_TEST(free_days_are_spent_in_the_order_of_the_deadlines)
 {
     static const struct example examples[] = {
         {"tests that came together share them", CAME(12),
@@ -219,19 +144,6 @@ START_TEST(free_days_are_spent_in_the_order_of_the_term)
          "}]"},
         {"and then the earlier part", "'submitted': {'A': 12, 'B': 13}",
          "'free': [2, 1]", GRANTS(3) "," DAY_10, "'A': ['$a'], 'B': ['$b']"},
-        {"each upload pays for itself",
-         CAME(22) ", 'uploads': [{" FIRST "," CAME(12) "," PASSED "}]",
-         "'free': [2, 2, 1], 'left': 0", .top = GRANTS(3)},
-        {"even at the same time",
-         CAME(21) ", 'uploads': [{" FIRST "," CAME(21) "," PASSED "}]",
-         "'free': [11, 11, 1], 'left': 8", .top = GRANTS(20)},
-        {"a repair gets none",
-         CAME(13) ", 'uploads': [{" FIRST "," CAME(10) "}]",
-         "'free': [0, 0, 0], 'left': 5", .top = GRANTS(5)},
-        {"an early pass has those that were left then",
-         CAME(40) ", 'uploads': [{" FIRST
-                  "," CAME(22) ", 'passed': {'$c': true}}]",
-         "'days': [30, 30, 2], 'free': [0, 0, 2]", .top = GRANTS(3)},
         {"days that cost nothing take none", CAME(12), "'left': 3",
          .top = "'late_penalty': 0, 'late_days': 3"},
         {"an own upload spends them even in vain", CAME(19) ", 'deadline': 10",
@@ -242,16 +154,7 @@ START_TEST(free_days_are_spent_in_the_order_of_the_term)
          "'free': [0, 0, 0], 'left': 3", .top = GRANTS(3)},
         {"unless it then earns something", CAME(16), "'free': [3, 3, 0]",
          .top = GRANTS(3)},
-        {"a missing upload spends none", CAME(22) ", 'uploads': [{" FIRST "}]",
-         "'free': [0, 0, 2], 'left': 1", .top = GRANTS(3)},
-        {"the latest grant replaces the rubric's",
-         CAME(10) ", 'uploads': [{'late_days': 7}, {'late_days': 5}, {}]",
-         "'left': 5", .top = GRANTS(3)},
-        {"and the present one all others",
-         CAME(10) ", 'late_days': 4, 'uploads': [{'late_days': 7}]",
-         "'left': 4", .top = GRANTS(3)},
-        {"an earlier lab has left some",
-         CAME(12) ", 'uploads': [{'late_days': 1}]",
+        {"the student's own replace the rubric's", CAME(12) ", 'late_days': 1",
          "'free': [1, 1, 0], 'left': 0", .top = GRANTS(3)},
     };
     check(examples, ROWS(examples));
@@ -263,8 +166,7 @@ SUITE(tester_late_days)
     Suite *suite = suite_create("tester_late_days");
     TCase *tc = tcase_create("late_days");
     tcase_add_test(tc, days_count_from_the_deadline_with_its_longest_extension);
-    tcase_add_test(tc, a_test_counts_from_the_cheapest_upload_that_passed_it);
-    tcase_add_test(tc, free_days_are_spent_in_the_order_of_the_term);
+    tcase_add_test(tc, free_days_are_spent_in_the_order_of_the_deadlines);
     suite_add_tcase(suite, tc);
     return suite;
 }

@@ -97,6 +97,7 @@ START_TEST(a_group_is_shown_by_its_earliest_task_or_its_gate)
     struct rubric rubric = {.count = 0};
     ck_assert(rubric_add_lab(&rubric, lab_names[_i]));
     precedence_assign(&rubric, &options);
+    precedence_mark_basic(&rubric, &options);
     json_t *order = order_of_next(&options);
 
     int groups = 0;

@@ -27,6 +27,7 @@ static const struct variation {
     {"name", "'x'", .effects = ALL},
     {"needs", "'A'", .effects = HASH | WARNING},
     {"gate", "'*'", .effects = HASH | WARNING},
+    {"prerequisite", "true", .effects = HASH | WARNING},
     {"total", "7", .effects = HASH | WARNING},
     {"only_races", "true", ALL, "'races': '$b'"},
     {"lab_state_warns", "false", .effects = ALL},

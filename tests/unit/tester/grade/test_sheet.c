@@ -21,7 +21,7 @@ struct example {
 };
 
 #define ACCEPTS(what) "'corrections': [{'accept': '" what "'}]"
-#define CAPS          "'safety_cap': 0.9, 'cap_crashes': true, 'cap_unfinished': true"
+#define CAPS "'safety_cap': 0.9, 'cap_crashes': true, 'cap_unfinished': true"
 
 static void fill_in(struct sheet *sheet, struct mark *mark, const char *runs)
 {
@@ -438,7 +438,7 @@ START_TEST(late_days_cost_unless_they_are_free)
         {"no free days", "pppp pppp",
          "'score': 50, 'submitted': '2027-01-03T00:00:00Z', "
          "'deadlines_ignored':"
-         "null, 'passed_later': null, 'tests': [{'late_share': 0.5}, {}]",
+         "null, 'tests': [{'late_share': 0.5}, {}]",
          DUE, .standing = TWO_DAYS_LATE},
         {"the rubric's", "pppp pppp",
          "'score': 100, 'late_days_used': 2, 'late_days_left': 1",
@@ -457,13 +457,26 @@ START_TEST(late_days_cost_unless_they_are_free)
          DUE, .standing = "'submitted': {'': 1, 'B': 1798934400}"},
         {"the time is unknown", "pppp pppp",
          "'score': 100, 'deadlines_ignored': true", .top = DUE},
-        {"a test passes only in a later upload", "pppp pppf",
-         "'score': 47.5, 'passed_later': 1, 'parts': [{'on_time': true}, {}]",
-         DUE,
-         .standing = TWO_DAYS_LATE ", 'uploads': [{'handed_in': true,"
-                                   "'due': {'$a': true, '$b': true}}]"},
     };
     CHECK_ALL(large_and_small, examples);
+}
+END_TEST
+
+START_TEST(a_prerequisite_opens_its_gate_for_no_points_and_no_cap)
+{
+    static const struct example examples[] = {
+        {"it passes", "pppp pppp pppp", "'score': 25, 'max_score': 25",
+         .top = CAPS},
+        {"it breaks a safety rule", "pppu X pppp",
+         "'score': 5, 'max_score': 25, 'cap': null", .top = CAPS},
+        {"it is never late", "pppp pppp pppp",
+         "'score': 12.5, 'tests': [{'late_share': null}, {}, {}]", DUE,
+         .standing = TWO_DAYS_LATE},
+    };
+    CHECK_ALL("'A': [{'test': '$a', 'points': 75, 'prerequisite': true}],"
+              "'B': [{'test': '$b', 'needs': 'A', 'points': 20}],"
+              "'C': [{'test': '$c', 'points': 5}]",
+              examples);
 }
 END_TEST
 
@@ -550,18 +563,6 @@ START_TEST(a_restored_row_has_the_present_terms_and_the_earlier_runs)
 }
 END_TEST
 
-START_TEST(a_missing_count_of_unsafe_runs_or_crashes_is_not_zero)
-{
-    static const char *const rows[] = {"'unsafe_runs': 0", "'crashed_runs': 0"};
-    for (size_t i = 0; i < ROWS(rows); i++) {
-        struct capping_runs capping;
-        json_t *row = example_json(rows[i]);
-        ck_assert(!capping_read(&capping, row));
-        json_decref(row);
-    }
-}
-END_TEST
-
 SUITE(tester_sheet)
 {
     Suite *suite = suite_create("tester_sheet");
@@ -581,11 +582,11 @@ SUITE(tester_sheet)
     tcase_add_test(tc,
                    sources_that_may_evade_the_race_detector_wait_for_the_staff);
     tcase_add_test(tc, late_days_cost_unless_they_are_free);
+    tcase_add_test(tc, a_prerequisite_opens_its_gate_for_no_points_and_no_cap);
     tcase_add_test(tc, corrections_replace_the_score_and_then_add_to_it);
     tcase_add_test(tc, a_report_gives_back_its_status_and_what_it_awaits);
     tcase_add_test(tc,
                    a_restored_row_has_the_present_terms_and_the_earlier_runs);
-    tcase_add_test(tc, a_missing_count_of_unsafe_runs_or_crashes_is_not_zero);
     suite_add_tcase(suite, tc);
     return suite;
 }

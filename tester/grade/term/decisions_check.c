@@ -1,0 +1,128 @@
+/* decisions_check.c - checks the form of a term's table of decisions.
+ * Layer: tester/grade/term. See decisions.h. */
+#include "tester/grade/term/decisions.h"
+
+#include <sys/stat.h>
+
+#include "tester/grade/class/staff_rows.h"
+#include "tester/grade/term/owners.h"
+#include "tester/util/text.h"
+
+#define HEADINGS_OF_REST                                                       \
+    "deadline part reason note notes comment comments remarks"
+
+bool decisions_exist(const struct term *term)
+{
+    struct stat about;
+    return lstat(term->decisions, &about) == 0 && about.st_size > 0;
+}
+
+bool decisions_have_cell(const struct table *table, size_t row,
+                         const char *headings)
+{
+    bool is = false;
+    for (size_t k = 0; !is && k < table->columns; k++) {
+        char *cell = table_cell(table, row, k);
+        is = !cell_is_blank(cell) &&
+             (!headings || table_column_is(table, k, headings));
+        free(cell);
+    }
+    return is;
+}
+
+/* A mistyped heading must not cost a student the decision. */
+static bool check_headings(const struct table *table)
+{
+    if (table_column(table, "deadline") < 0) {
+        complain("%s needs a row of headings: " DECISIONS_HEADINGS,
+                 table->path);
+        return false;
+    }
+
+    bool ok = true;
+    for (size_t k = 0; ok && k < table->columns; k++) {
+        bool is_known = table_column_is(
+            table, k,
+            HEADINGS_OF_PEOPLE " " HEADINGS_OF_GRANTS " " HEADINGS_OF_AMOUNTS
+                               " " HEADINGS_OF_REST);
+        bool is_first = table_column(table, table_heading(table, k)) == (int)k;
+        for (size_t row = table->first; ok && row < table->count; row++) {
+            char *cell = table_cell(table, row, k);
+            char *heading = table_cell(table, table->first - 1, k);
+            ok = (is_known && is_first) || cell_is_blank(cell) ||
+                 table_complain(
+                     table, row,
+                     "'%s' stands in column %zu, whose heading '%s' is "
+                     "%s; the headings are " DECISIONS_HEADINGS
+                     ", and perhaps part, late days and note",
+                     cell, k + 1, heading, is_known ? "repeated" : "unknown");
+            free(heading);
+            free(cell);
+        }
+    }
+    return ok;
+}
+
+/* `waiting` counts the rows of each deadline that has no uploads yet. */
+static bool check_row(const struct term *term, const struct table *table,
+                      size_t row, json_t *waiting)
+{
+    const struct roster nobody = {.layout = LAYOUT_PLAIN};
+    if (!decisions_have_cell(table, row, NULL) ||
+        matching_is_filler(&nobody, table, row)) {
+        return true;
+    }
+
+    char *name =
+        table_cell(table, row, (size_t)table_column(table, "deadline"));
+    const struct due *due = term_find(term, name);
+    if (!due) {
+        char *advice = term_names_advice(term);
+        table_complain(table, row, "there is no deadline '%s'; %s", name,
+                       advice);
+        free(advice);
+    } else if (!owner_of_part(term, due)) {
+        member_set_number(waiting, due->name,
+                          member_number(waiting, due->name) + 1);
+    }
+    free(name);
+
+    return due &&
+           (decisions_have_cell(table, row,
+                                HEADINGS_OF_GRANTS " " HEADINGS_OF_AMOUNTS) ||
+            table_complain(table, row,
+                           "this row decides nothing; fill in days, until, "
+                           "points, score or accept, or remove it"));
+}
+
+bool decisions_check(const struct term *term)
+{
+    if (!decisions_exist(term)) {
+        return true;
+    }
+
+    struct table table;
+    struct table_file file = {
+        term->decisions, .encoding = json_string_value(
+                             json_object_get(term->course.top, "encoding"))};
+    json_t *count, *waiting = json_object();
+    bool ok = table_read(&table, file, "deadline") && check_headings(&table);
+    for (size_t row = table.first; ok && row < table.count; row++) {
+        ok = check_row(term, &table, row, waiting);
+    }
+
+    const char *name;
+    json_object_foreach(waiting, name, count)
+    {
+        bool is_one = json_integer_value(count) == 1;
+        if (ok) {
+            printf("%d decision%s for %s/" COURSE_UPLOADS "/%s\n",
+                   (int)json_integer_value(count), is_one ? " waits" : "s wait",
+                   term->course.folder, name);
+        }
+    }
+
+    json_decref(waiting);
+    table_free(&table);
+    return ok;
+}

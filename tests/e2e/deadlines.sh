@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: tester/grade/lateness.* tester/grade/standing.* tests/support/term_model.py
-# covers: tester/grade/class/inherit.* tester/grade/class/staff_* tester/grade/class/records.*
-# covers: tester/grade/class/term* tester/grade/class/earlier_uploads.* tester/grade/term/decisions.*
+# covers: tester/grade/lateness.* tester/grade/standing.* tests/support/term_*.py
+# covers: tester/grade/class/staff_* tester/grade/class/records.* tester/grade/term
 #
 # What lateness, free days and extensions do to a score, in a term and in a
 # single batch (docs/deadlines.md).
@@ -50,35 +49,28 @@ term_gives() { shows 0 '' term "$course" && has_scores "$course/grades/$1" "$2";
 # gives <folder> <those scores> <arguments of batch...>
 gives() { shows 0 '' batch --out "$1" "${@:3}" && has_scores "$1" "$2"; }
 
-# remarks <deadline> <code> <the submissions of each such remark, as JSON>
-remarks() {
-    json_has "$course/record/scores.json" "[.deadlines[\"$1\"].remarks[] | select(.code == \"$2\").submissions] == $3"
-}
+# has_table <rows...>: those of the term's table, after its headings.
+has_table() { holds "term.csv has $*" diff <(tail -n +2 "$course/grades/term.csv" | tr -d '\r') <(printf '%s\n' "$@"); }
 
 begin staff
 hand_in 2A 2027-02-01T20:00Z a/*.c
 term_gives 2A '20/3 20/3 0/3'
-
-# A repair takes no free days from the part that is due.
 hand_in 2B 2027-02-11T20:00Z b/*.c
-term_gives 2B '50/0 50/0 30/0'
+term_gives 2B '30/0 30/0 30/0'
 
 # The longer of two extensions wins, until it is withdrawn.
 decide ada,2B,3,, ada,2B,1,0,all
-term_gives 2B '50/0 50/0 30/0'
+term_gives 2B '30/0 30/0 30/0'
 decide ada,2B,1,0,all
-term_gives 2B '44/0 50/0 30/0'
+term_gives 2B '24/0 30/0 30/0'
 decide
 
-# Punctual students keep their free days, and a repair keeps its points.
+# Punctual students keep their free days, and a repair in a later upload earns nothing.
 hand_in 2B 2027-02-08T20:00Z b/*.c
-term_gives 2B '50/3 53/3 39/3'
-remarks 2B passed-later '[["bo"], ["cy"]]'
 hand_in 2C 2027-02-15T20:00Z b/*.c
-term_gives 2C '90/3 93/3 79/3'
-remarks 2C passed-later '[]'
-json_has staff/grades/2C/reports/bo/report.json \
-    '[.parts[].submitted] == ["2027-02-01T20:00:00Z", "2027-02-08T20:00:00Z", null, null]'
+term_gives 2C '40/3 40/3 40/3'
+expect 0 '^name,id,email,2A,2B,2C,raft sum,raft free days,note.$' head -n 1 staff/grades/term.csv
+has_table ada,,,20,30,40,90,3, bo,,,20,30,40,90,3, cy,,,0,30,40,70,3,
 
 # In a batch, two files of extensions both apply, also in a regrade.
 mkdir ada && cp b/ada.c ada
@@ -99,9 +91,8 @@ printf '%s\n' 'Full name,Status,Last modified (submission)' \
     'bo,Extension granted until: 2027-02-12 23:59 UTC,2027-02-11 20:00 UTC' >moodle.csv
 gives moodle 62/null one --rubric needs.json --submitted moodle.csv --submitted 2A=2027-02-02T20:00Z
 
-tally "$root/tests/support/term_model.py" "$lab" 1 1
 thorough || facts_exit
-tally "$root/tests/support/term_model.py" "$lab" 2 "$(exhaustive && echo 20 || echo 4)"
+tally "$root/tests/support/term_people.py" "$lab" 1 "$(exhaustive && echo 12 || echo 3)"
 
 # ---- Other commands, and other shapes of a term ----
 
@@ -110,33 +101,32 @@ shows 0 '^confirmed' appeal staff/grades/2C/reports/cy/student/report.json --cou
     --submitted 2B=2027-02-12T20:00Z --out single >"$out"
 json_has single/report.json '.score == 97 and .late_days_left == 0'
 
-# The staff spend Cy's free days on his repair, and later deadlines follow.
-printf '%s\n' name,submitted,2A {ada,bo},2027-02-08T20:00Z, cy,2027-02-08T20:00Z,2027-02-08T20:00Z >staff/uploads/2B/times.csv
-term_gives 2B '50/3 53/3 48/0'
-has_scores staff/grades/2C '90/3 93/3 88/0'
-remarks 2C changed '[["cy"]]'
+# To let Cy make up 2A, the staff replace his upload and extend its deadline.
+cp b/cy.c staff/uploads/2A
+sed -i 's/^cy,.*/cy,2027-02-08T20:00Z/' staff/uploads/2A/times.csv
+decide cy,2A,5
+shows 0 '^the score of cy has changed from 0 to 30' term staff
+has_table ada,,,20,30,40,90,3, bo,,,20,30,40,90,3, cy,,,30,30,40,100,1,
 
-# Moodle's extension does the same in a term.
+# An upload has one time.
+printf '%s\n' name,submitted,2A {ada,bo},2027-02-08T20:00Z, cy,2027-02-08T20:00Z,2027-02-01T20:00Z >staff/uploads/2B/times.csv
+shows 2 'times.csv' term staff
+
+# Moodle's extension reaches all tests of its deadline, and none of another.
 begin worksheet "$(<needs.json)"
 hand_in 2A 2027-02-02T20:00Z a/bo.c
 mkdir worksheet/uploads/2B && cp b/bo.c worksheet/uploads/2B && cp moodle.csv worksheet/uploads/2B/times.csv
-term_gives 2B 53/null
+term_gives 2B 35/null
+has_scores worksheet/grades/2A 18/null
 
-# 2A brings along a part that is due later, which still gets free days at its own deadline.
-begin early "$(<needs.json) | .late_days = 3"
-hand_in 2A 2027-02-01T20:00Z a/*.c
-term_gives 2A '55/3 55/3 0/3'
-hand_in 2B 2027-02-09T20:00Z b/*.c
-term_gives 2B '55/2 57/2 41/2'
-
-# The days that a part has taken count once.
+# The days that a deadline has taken count once.
 begin late
 hand_in 2A 2027-02-03T20:00Z b/bo.c
 term_gives 2A 30/1
 hand_in 2B 2027-02-10T20:00Z b/bo.c
-term_gives 2B 57/0
+term_gives 2B 27/0
 hand_in 2C 2027-02-15T20:00Z b/bo.c
-term_gives 2C 97/0
+term_gives 2C 40/0
 
 # Another lab has its own free days, or gets those that are left, but no extension.
 rm -r late/{uploads,record}/2[BC]
@@ -151,12 +141,11 @@ has_scores late/grades/2A 30/2
 sed -i 's/"labs"/"carry_late_days": true, &/' late/course.json
 term_gives 0A 9/0
 
-# Ada and Cy skip the second deadline.
+# Ada and Cy skip the second deadline, which adds 0 to their sums.
 begin few
 hand_in 2A 2027-02-01T20:00Z a/*.c
 hand_in 2B 2027-02-08T20:00Z b/bo.c
 hand_in 2C 2027-02-15T20:00Z b/*.c
-term_gives 2C '69/3 93/3 49/3'
-has_scores few/grades/2B 53/3
-remarks 2C doubtful-time '[["ada", "cy"]]'
+term_gives 2B 30/3
+has_table ada,,,20,,40,60,3, bo,,,20,30,40,90,3, cy,,,0,,40,40,3,
 facts_end

@@ -43,8 +43,8 @@ for step in a:2A:01 b:2B:02 c:2C:03; do
     printf '%s\n' name,submitted {ada,bo}",2027-02-${day}T11:00Z" >"staff/uploads/$deadline/times.csv"
 done
 sed -i /^bo/d staff/uploads/2B/times.csv
-shows 0 '^bo keeps the score of 2A$' term staff
-json_has staff/grades/2C/reports/bo/report.json '.score == 30'
+shows 0 '' term staff
+expect 0 '^bo,,,10,,10,20,' cat staff/grades/term.csv
 
 # ---- A score is checked against its part, even before that part is graded ----
 

@@ -156,14 +156,15 @@ cp -r gradescope/assignment_7_export later && mv later/submission_{5,6} && \
 cp -r gradescope.zip later staff/uploads && mkdir staff/uploads/2A
 mv staff/uploads/gradescope.zip staff/uploads/2A && mv staff/uploads/{later,2B}
 sed -i 's/2027-02-03 18:04/2027-02-05 18:04/' staff/uploads/2B/*.yml
-term_gives 2B '^submission_6,graded,17,20,8,9,'
+term_gives 2B '^submission_6,graded,9,10,9,'
+expect 0 '^2$' grep -c ',8,9,17,' staff/grades/term.csv
 
 # Canvas's "on time" is about the deadline of its download.
 rm -r staff/{uploads/*,record,grades}
 put second/ada_1_11_raft.c && put second/bo_2_12_raft.c && put second/cy_3_13_raft.c
 cp -r second staff/uploads/2B
 put staff/uploads/2A/ada_1_1_raft.c && say staff/uploads/2A/bo_2_2_raft.c '#error'
-term_gives 2B '^ada_1,graded,20,.*\|bo_2,graded,17,.*\|cy_3,graded,17,'
+term_gives 2B '^ada_1,graded,10,.*\|bo_2,graded,10,.*\|cy_3,graded,10,'
 
 download=ds-lab2_submissions_2027_02_05_T_09_00_00
 put $download/ds-lab2-ada-a/raft.c

@@ -2,7 +2,7 @@
 # group: tools
 # level: thorough
 # covers: tester/grade/remarks.* tester/grade/class/review.* tester/grade/class/outputs*
-# covers: tester/grade/class/inherit.* tester/grade/class/records.c tester/grade/class/summary.c
+# covers: tester/grade/term/identity.* tester/grade/class/records.c tester/grade/class/summary.c
 #
 # The terminal, index.html and grades.csv show the same remarks of a batch, and
 # students receive none of them.
@@ -68,12 +68,16 @@ printf '%s\n' name,submitted {ada,bob}',on time' cy,2027-02-02T12:00Z | tee firs
 printf '%s\n' name,submitted {ada,cy,dee}',2027-02-15T12:00Z' >staff/uploads/2B/times.csv
 printf '%s\n' name,deadline,days,points,reason cy,2A,2,, bob,2A,,-1,style >staff/decisions.csv
 
-# Cy's extension holds, Bob keeps his corrected points, and the staff are told that Dee is new.
-shows 0 '^bob keeps the score of 2A$' term staff
+# Bob's corrected points stay at 2A, and Cy's extension holds.
+shows 0 '' term staff
 cp "$out" terminal
-expect 0 '^50 50 30 19$' xargs -a <(tail -n +2 staff/grades/2B/grades.csv | cut -d , -f 3)
-holds 'a term shows its remarks in all three places' \
-    "$root/tests/support/remarks.py" staff/grades/2B terminal dee doubtful-time passed-later
+expect 0 '^50 19 50 30$' xargs -a <(tail -n +2 staff/grades/term.csv | cut -d , -f 6)
+
+# Eve's file is another lab's.
+cp ../class/warm/warmup.c staff/uploads/2B/eve.c && echo eve,2027-02-15T12:00Z >>staff/uploads/2B/times.csv
+shows 0 '' term staff
+cp "$out" terminal
+holds 'a term shows its remarks in all three places' "$root/tests/support/remarks.py" staff/grades/2B terminal eve other-lab
 
 # ---- A batch with the times of two deadlines --------------------------------------------
 

@@ -119,12 +119,11 @@ decide
 shows 2 '^35 graded, 0 kept from before, 2 not graded' term staff
 has "^for the staff: Zeke Zelkova_105 has no score: 'handin.zip/a/raft.c' and"
 has_no '^import staff/grades/2A'
-has '^for the staff: Ian Ironwood_96 now passes 1 test that no earlier upload passed'
-holds 'one student has no time for 2A' grep -E '^<tr data-code=doubtful-time><td><a href="reports/Ray%20Rowan[^<]*</a> <small>[^<]*</small><td>' staff/grades/2B/index.html
+has 'the sum of Xia Xylia.* is withheld: no score yet for 2A'
 holds 'the scores for 2B' "$course" check_book moodle.csv staff/grades/2B/gradebook.csv Grade 4 1
 holds 'the second deadline has seeds of its own' is_true_of_list 'map([.tests[0].runs[].seed]) | .[0] - .[1] == .[0] and all(length > 0)' \
     staff/grades/2A/reports/birchbo_*/report.json 'staff/grades/2B/reports/Bo Birch_129/report.json'
-json_has 'staff/grades/2B/reports/Bo Birch_129/report.json' '.tests[3] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
+json_has 'staff/grades/2B/reports/Bo Birch_129/report.json' '.tests[1] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
 ! grep -rlE 'behind\.json|short log loses' staff/grades/2B/reports/*/student >"$out"
 fact 'the hidden scenario has run, and no student is shown it' $?
 expect 0 '3 days after the deadline, 2027-02-15T23:59:00-05:00, of which 1 is free: 20 % off' \
@@ -145,20 +144,20 @@ shows 2 "decisions.csv:2: 'Ada Ash' has the id '204' here, but Ada Ash_130 has" 
 sed -i 's/"points": 20/"points": 30/' staff/course.json
 decide 'Ada Ash,2B,,,,-2,,,copied a helper' 'Zeke Zelkova,2B,,,,,25,total,"graded a/raft.c, as Zeke asked"'
 export CC=none
-shows 2 '^the score of Bo Birch_129 has changed from 30 to 40' term staff
+shows 2 '^the score of Bo Birch.* has changed from 20 to 30' term staff
 has '^1 graded, 35 kept from before, 1 not graded'
 ! grep -E '^the score of (Fay Fir|Ida Ivy)' "$out"
 fact 'scores that stay the same are not listed' $?
 holds 'the scores after the regrade' "$course" check_book moodle.csv staff/grades/2B/gradebook.csv Grade 5 0.75
 holds 'pictures survive it' test -s 'staff/grades/2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.html'
 shows 0 '^seal: valid' appeal 'staff/grades/2B/reports/Bo Birch_129/report.json' --seal staff/seal.key
-holds 'the runs are unchanged' is_true_of_list 'map([.tests[].runs]) | .[0] == .[1] and .[0][2][0].verdict == "pass"' \
+holds 'the runs are unchanged' is_true_of_list 'map([.tests[].runs]) | .[0] == .[1] and .[0][0][0].verdict == "pass"' \
     'staff/grades/2B/reports/Bo Birch_129/report.json' 'staff/record/2B/earlier/Bo Birch_129/1/report.json'
-holds 'the published report is kept' is_true '.score == 30' 'staff/record/2B/earlier/Bo Birch_129/1/report.json'
+holds 'the published report is kept' is_true '.score == 20' 'staff/record/2B/earlier/Bo Birch_129/1/report.json'
 sed -i 's/"grace_minutes": 15/"grace_minutes": 16/' staff/course.json
-shows 2 '^the score of Lou Larch_119 has changed from 37 to 40' term staff
+shows 2 '^the score of Lou Larch.* has changed from 27 to 30' term staff
 cp staff/grades/2B/grades.csv "$out"
-has '^Ada Ash_130,graded,38,40,10,30,0,0,0,corrected: copied a helper,Ada Ash,130,2027-02-16T03:59:00Z,1'
+has '^Ada Ash_130,graded,28,30,30,0,0,-2,corrected: copied a helper,Ada Ash,130,2027-02-16T03:59:00Z,1'
 has '^Zeke Zelkova_105,refused,25,'
 has "^'=Wes"
 shows 2 '^0 graded, 36 kept' term staff
@@ -168,11 +167,11 @@ unset CC
 
 "$course" show staff/grades/2B/feedback.zip 'Otto Oak_*/report.json' >otto.json
 shows 0 '^confirmed' appeal otto.json --course staff
-has '^score: 37 there, 37 here'
+has '^score: 27 there, 27 here'
 has_no 'deadlines were not applied'
 shows 0 '^confirmed' appeal 'staff/grades/2B/reports/Ada Ash_130/student/report.json' --course staff
 shows 0 '^confirmed' appeal 'staff/record/2B/earlier/Bo Birch_129/1/student/report.json' --course staff
-has '^score: 30 there, 30 here'
+has '^score: 20 there, 20 here'
 shows 0 'event for event' appeal 'staff/grades/2B/reports/Fay Fir_125/student/case-TestBasicAgree2B.tar' --course staff
 
 # ---- The class page ----

@@ -11,7 +11,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 root=$PWD
-helpers=(add_key stored_batch stored_term sections scores same_scores has_scores sums seeds decide edit_batch edit_course
+helpers=(add_key stored_batch stored_term sections scores totals same_totals has_scores sums seeds decide edit_batch edit_course
     has_sources imports_sections imports_or_says_why build_failing graded_term other_build keeps_its_grades)
 
 add_key() { (umask 077 && seq 32 >staff/seal.key); }
@@ -49,8 +49,20 @@ print(*(who + "=" + own[who]["score"] + "/" + own[who].get("late_days_left", "")
 # has_scores <deadline> <scores>
 has_scores() { expect 0 "^$2\$" scores "staff/grades/$1"; }
 
-# same_scores <deadline> <its batches...>
-same_scores() { has_scores "$1" "$(scores "${@:2}")"; }
+# totals <deadline>: prints "id=sum/free days" for each person, of the lab's sum so far.
+totals() {
+    jq -r --arg name "$1" '.deadlines[$name].tally | [.class.people, .results] | transpose |
+        map("\([.[0].id, .[0].submission] | map(select(length > 0))[0])=\(.[1].sum // "")/\(.[1].days_left | select(. >= 0) // "")") |
+        sort | join(" ")' staff/record/scores.json
+}
+
+# same_totals <deadline> <its batches...>: a later grant now reaches the whole lab, so only the last deadline
+# must have the same free days.
+same_totals() {
+    local days='s|/[0-9]*||g'
+    [ "$1" != 2B ] || days=
+    holds "$1 has the totals of ${*:2}" diff <(totals "$1" | sed "$days") <(scores "${@:2}" | sed "$days")
+}
 
 sums() { find "$@" -type f -exec cksum {} + | sort; }
 seeds() { jq -c '[.tests[] | {name, seeds: [.runs[]?.seed]}]' "$1"; }
@@ -105,7 +117,7 @@ each_stored_batch_keeps_its_seeds_and_is_open_to_appeal() {
 }
 
 # That batch had no times, and so deducted nothing.
-a_batch_without_times_is_on_time_at_later_deadlines() {
+a_batch_without_times_keeps_its_points_at_later_deadlines() {
     thorough || return
     stored_batch 5e3d282
     jq '.parts += [{name: "2C", deadline: "2027-03-01T23:59:00Z", late_penalty: 0.1, tests: [{test: "TestPersist12C", points: 10}]}]' \
@@ -115,24 +127,23 @@ a_batch_without_times_is_on_time_at_later_deadlines() {
     mkdir -p staff/uploads && cp -R submissions staff/uploads/2C && cp submissions/ada.c staff/uploads/2C/cy.c
     printf '%s\n' name,submitted {ada,cy},2027-03-01T09:00Z >staff/uploads/2C/times.csv
     shows 0 '^2 graded' term staff
-    json_has staff/grades/2C/reports/ada/report.json '.tests[0] | .verdict == "pass" and .late_share == null'
-    json_has staff/grades/2C/reports/cy/report.json '.tests[0].late_share == 1'
+    expect 0 '^ada=40/ cy=10/$' totals 2C
 }
 
-an_extension_reaches_the_later_batches_of_a_stored_term() {
+an_extension_reaches_the_sums_of_a_stored_term() {
     local commit before
     for commit in f1c6599 7d8e9b0; do
         stored_term $commit
         before=$(sums 2A 2B)
         shows 0 '^2B was graded by a batch \(raftlab 0\.[89]' term staff --import 2B 2A
         has_no 'has changed'
-        same_scores 2A 2A
-        same_scores 2B 2B
+        same_totals 2A 2A
+        same_totals 2B 2B
 
         decide bob,2A,3
-        shows 0 'bob has changed from 90 to 96' term staff
+        shows 0 'bob has changed from 24 to 30' term staff
         has_no '^[1-9][0-9]* graded'
-        has_scores 2B 'ada=89.4/0 bob=96/1'
+        expect 0 '^ada=89.4/0 bob=96/1$' totals 2B
         holds 'the batches are unchanged' test "$(sums 2A 2B)" = "$before"
     done
 }
@@ -160,20 +171,20 @@ sections_teams_namesakes_and_decisions_keep_their_scores() {
     has_no 'has changed'
     has 'add "zone": "America/New_York"'
     has 'add "carry_late_days": true'
-    same_scores 0-warmup warmup
-    same_scores 2A north south
-    same_scores 2B 2B
+    same_totals 0-warmup warmup
+    same_totals 2A north south
+    same_totals 2B 2B
 
     holds 'the repeated correction has one row' test "$(grep -c copié staff/decisions.csv)" = 1
     holds 'the grade book has both sections' diff <(cut -d, -f1,4 staff/grades/2A/gradebook.csv | tr -d '\r' | sort) \
         <(cat {north,south}/gradebook.csv | cut -d, -f1,6 | tr -d '\r' | sort -u)
 
     sed -i /copié/d staff/decisions.csv
-    shows 0 'Zoë Zelkova_32 has changed from 34 to 36' term staff
+    shows 0 'Zoë Zelkova has changed from 10.6 to 12.6' term staff
 }
 
 # The course does not carry free days, but this lab has begun with them.
-a_new_deadline_gets_the_scores_that_the_old_release_gave() {
+a_new_deadline_adds_its_scores_to_the_old_totals() {
     thorough || return
     sections
     edit_course '.zone = "America/New_York"'
@@ -181,7 +192,8 @@ a_new_deadline_gets_the_scores_that_the_old_release_gave() {
 
     mkdir -p staff/uploads && cp -R downloads/2C staff/uploads && cp 2C.csv staff/uploads/2C/book.csv
     shows 0 '^5 graded' term staff
-    same_scores 2C 2C
+    has_scores 2C '41=27/0 42=30/0 43=27/0 44=30/0 45=30/1'
+    expect 0 '^41=64.4/0 42=70/0 43=68/0 44=64/0 45=56/1$' totals 2C
 
     shows 0 '^confirmed' appeal '2B/reports/Ada Ash_35/student/report.json' --course staff
     has '^score: 37.4 there, 37.4 here'
@@ -195,7 +207,7 @@ a_link_names_the_deadline_of_a_batch_that_graded_later_parts() {
 
     edit_batch 2B '.command.options |= map(if .[0] == "--previous" then ["--submitted", "2A=2A/grades.csv"] else . end)'
     shows 0 '^2A becomes the deadline 2A' term staff --import 2A 2B
-    same_scores 2B 2B
+    same_totals 2B 2B
 }
 
 another_secret_changes_neither_scores_nor_seeds() {
@@ -204,7 +216,7 @@ another_secret_changes_neither_scores_nor_seeds() {
     stored_term f1c6599
     edit_course '.secret = "another secret of this test"'
     shows 0 '' term staff --import 2A 2B
-    same_scores 2B 2B
+    same_totals 2B 2B
     shows 0 '^confirmed' appeal 2A/reports/bob/student/report.json --course staff
 
     shows 0 '^2 graded' term staff --rerun 2A
@@ -222,7 +234,7 @@ a_batch_of_this_version_without_a_course_can_be_imported() {
     shows 0 '' new --course staff
     shows 0 '^first becomes the deadline 2A' term staff --import first
     has '^0 graded, 1 kept'
-    same_scores 2A first
+    same_totals 2A first
     holds 'the grade book is the same' cmp first/gradebook.csv staff/grades/2A/gradebook.csv
 }
 
@@ -238,14 +250,14 @@ decisions_that_were_not_recorded_come_from_their_files() {
     printf '%s\n' name,points,reason ada,-2,style >2A/corrections.csv
     shows 0 '' term staff --import 2A 2B
     has_scores 2A 'ada=28/1 bob=30/1'
-    has_scores 2B 'ada=89.4/0 bob=96/1'
+    has_scores 2B 'ada=59.4/0 bob=66/1'
 }
 
 # As 0.8 wrote it: Ada has handed in for herself and Cy, and a correction has given her a second row.
 each_member_of_an_old_team_gets_their_own_row_of_the_grade_book() {
     thorough || return
     stored_term f1c6599
-    sed -i '/^ada,/{h; s/,ada,,/,Cy Cedar,cy,/; p; g; s/,ada,,/,Ada Ash,ada,/}' 2A/grades.csv
+    sed -i '/^ada,/{h; s/,ada,,/,Cy Cedar,cy,/; p; g; s/,ada,,/,Ada Ash,ada,/; s/,30,/,28,/}' 2A/grades.csv
     printf '%s\n' submission,name,email,Lab 'ada,Ada Ash,ada@example.edu,28' 'cy,Cy Cedar,cy@example.edu,30' \
         bob,bob,bob@example.edu,24 >2A/gradebook.csv
     printf '%s\n' email,points,reason ada@example.edu,-2,style >2A/corrections.csv
@@ -281,7 +293,7 @@ a_download_supplies_the_sources_and_changes_nothing_else() {
     has_no 'has changed'
     has_no '^import '
     has_sources 2A '["Bo Birch_23"]'
-    same_scores 2A north south
+    same_totals 2A north south
     holds 'the feedback is in the form for Moodle' grep -q assignsubmission_file staff/grades/2A/feedback.zip
     holds 'the grade book stays' test -s staff/grades/2A/gradebook.csv
 
@@ -305,7 +317,7 @@ a_second_import_keeps_the_new_decisions() {
     stored_term f1c6599
     shows 0 '' term staff --import 2A 2B
     decide bob,2A,3
-    shows 0 'bob has changed from 90 to 96' term staff --import 2A 2B
+    shows 0 'bob has changed from 24 to 30' term staff --import 2A 2B
     has_no becomes
 }
 
@@ -340,7 +352,7 @@ a_renamed_batch_is_still_the_earlier_one() {
     stored_term f1c6599
     mv 2A elections
     shows 0 '^elections becomes the deadline 2A' term staff --import elections 2B
-    same_scores 2B 2B
+    same_totals 2B 2B
 }
 
 a_batch_and_its_copy_are_not_two_sections() {
@@ -372,7 +384,7 @@ imports_or_says_why() {
     "$lab" term staff --import "${@:3}" >"$out" 2>&1
     status=$?
     if [ $status = 0 ]; then
-        [ "$(scores staff/grades/2A) $(scores staff/grades/2B)" = "$2" ]
+        [ "$(totals 2A | sed 's|/[0-9]*||g') $(totals 2B)" = "$2" ]
     else
         [[ $status == 2 && ! -e staff/record ]] && grep -q '^raftlab: ' "$out" && ! grep -qE 'assertion|was killed' "$out"
     fi
@@ -385,10 +397,10 @@ one_lost_or_damaged_file_gives_the_same_grades_or_a_message() {
     for term in f1c6599 sections; do
         if [ $term = sections ]; then
             sections
-            batches=(warmup north south 2B) damaged=south right="$(scores north south) $(scores 2B)"
+            batches=(warmup north south 2B) damaged=south right="$(scores north south | sed 's|/[0-9]*||g') $(scores 2B)"
         else
             stored_term $term
-            batches=(2A 2B) damaged=2A right="$(scores 2A) $(scores 2B)"
+            batches=(2A 2B) damaged=2A right="$(scores 2A | sed 's|/[0-9]*||g') $(scores 2B)"
         fi
 
         mapfile -t files < <(find $damaged -type f ! -path '*/ada/*' ! -name '*.md' ! -name '*.xml' ! -name '*.txt' | sort)
@@ -411,19 +423,19 @@ the_same_import_finishes_after_a_kill_or_a_full_disk() {
     local fault n
     build_failing
     for fault in KILL_AT FULL_AT; do
-        for ((n = 1; n < 200; n += 1 + n / 4)); do
+        for ((n = 1; n < 400; n += 1 + n / 4)); do
             sections
             LD_PRELOAD=$case_folder/failing.so env "$fault=$n" "$lab" term staff --import warmup north south 2B >"$out" 2>&1 && break
             shows 0 '' term staff --import warmup north south 2B
-            same_scores 2B 2B
+            same_totals 2B 2B
         done 2>/dev/null
-        holds "$fault has interrupted some imports, and not the last" test $n -gt 2 -a $n -lt 200
+        holds "$fault has interrupted some imports, and not the last" test $n -gt 2 -a $n -lt 400
     done
 
     # An import writes the decisions first, and then the record.
     rm -r staff/record staff/grades
     imports_sections
-    same_scores 2B 2B
+    same_totals 2B 2B
 }
 
 # ---- Upgrades ----

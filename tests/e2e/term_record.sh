@@ -2,7 +2,7 @@
 # group: tools
 # sanitized: yes
 # covers: tester/grade/term tester/cli/cmd_term.c tester/grade/class tester/grade/standing.*
-# covers: tests/support/term_people.py tests/e2e/failing_batch.c
+# covers: tests/e2e/failing_batch.c
 #
 # A term is one record of people and uploads, and one table of decisions (docs/deadlines.md). Most
 # classes come as from Moodle, which numbers its participants anew in each assignment.
@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../.." || exit 2
 root=$PWD
 tests/stages/cut.sh raft 2C >"$scratch/raft.c"
 helpers=(part rubric settle sheet upload put decide scores has_scores grades remarks
-    from_blackboard from_gradescope canvas confirm first_seed listing)
+    sums sheet_says from_blackboard from_gradescope canvas confirm first_seed listing)
 
 part() { echo "{\"name\": \"$1\", \"deadline\": \"2027-$2T23:59:00-05:00\", \"tests\": [{\"test\": \"$3\", \"points\": $4}]}"; }
 rubric() { jq -s '{seeds: 1, feedback: "rule", late_penalty: 0.1, late_days: 3, parts: .}'; }
@@ -63,6 +63,18 @@ grades() {
 # remarks <deadline> <code> <the submissions of each such remark, as JSON>
 remarks() { json_has staff/record/scores.json "[.deadlines[\"$1\"].remarks[] | select(.code == \"$2\").submissions] == $3"; }
 
+# sums <the cells of each person>: the term's table has these sums of Raft, and these notes.
+sums() {
+    expect 0 "^$1\$" python3 -c 'import csv
+print(*(row["raft sum"] + row["note"] for row in csv.DictReader(open("staff/grades/term.csv"))), sep="|")'
+}
+
+# sheet_says <deadline> <grades>: those of the worksheet to import.
+sheet_says() {
+    expect 0 "^$2\$" python3 -c 'import csv, sys
+print(*(row["Grade"] for row in csv.DictReader(open(sys.argv[1]))))' "staff/grades/$1/gradebook.csv"
+}
+
 listing() { find staff -type f -exec cksum {} + | sort; }
 
 # ---- People ----
@@ -70,29 +82,31 @@ listing() { find staff -type f -exec cksum {} + | sort; }
 namesakes_keep_their_own_lateness() {
     sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
     sheet 2B && upload 11 'Same Name' two 02-15 && upload 12 'Same Name' one 02-15
-    grades '48/0 60/3'
-    has_scores 2A '30/3 18/0'
+    grades '30/0 30/3'
+    sums '60\|48'
 }
 
 a_person_may_change_their_name() {
     thorough || return
     sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
     sheet 2B && upload 11 'New Name' two 02-15 && upload 12 'Other Name' one 02-15
-    grades '48/0 60/3'
+    grades '30/0 30/3'
     remarks 2B unclear-person '[]'
 
     decide 'Same Name,2B,,1,,,neat'
     shows 2 "decisions.csv:2: 'Same Name' fits several people" term staff
     decide 'New Name,2A,7'
-    grades '60/3 60/3'
+    grades '30/3 30/3'
 }
 
 a_newcomer_inherits_nothing_from_a_namesake_who_has_left() {
     thorough || return
     sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
     sheet 2B && upload 11 'Same Name' one 02-15 && upload 13 'Same Name' three 02-15
-    grades '60/3 30/3'
-    remarks 2B unclear-person '[["Same Name_13"]]'
+    decide 'two@example.edu,2A,,-4,,,copied'
+    grades '30/3 30/3'
+    sums '60\|14\|30'
+    expect 1 '^0$' grep -c copied 'staff/grades/2B/reports/Same Name_13/student/feedback.txt'
 }
 
 a_login_that_has_changed_does_not_outrank_an_address() {
@@ -100,27 +114,39 @@ a_login_that_has_changed_does_not_outrank_an_address() {
     sheet 2A Username && upload 1 'Ada Ash' ada 02-01 ash && upload 2 'Same Name' two 02-08 first
     sheet 2B Username && upload 11 'Ada Ash' ada 02-15 ash && upload 12 'Same Name' two 02-15 second
     sheet 2C Username && upload 21 'Ada Ash' ada 02-22 ash && upload 23 'Same Name' three 02-22 second
-    grades '100/3 49/3'
-    remarks 2C unclear-person '[["Same Name_23"]]'
+    grades '40/3 40/3'
+    sums '100\|48\|40'
 }
 
 namesakes_without_addresses_are_unclear_until_a_list_has_those() {
     thorough || return
     sheet 2A && upload 1 'Same Name' '' 02-01 && upload 2 'Same Name' '' 02-08 && upload 3 'Zed Other' '' 02-03
     sheet 2B && upload 11 'Same Name' one 02-15 && upload 13 'Zed Other' zed 02-15
-    grades '30/3 60/1'
+    grades '30/3 30/1'
+    sums '(no sum for raft: not identified at 2A\|){2}60\|no sum for raft: not identified at 2B'
     remarks 2B unclear-person '[["Same Name_11"]]'
 
     put 2A/teams.csv id,email 1,one@example.edu 2,two@example.edu
-    shows 0 'Same Name_11 has changed from 30 to 60' term staff
+    grades '30/3 30/1'
+    sums '60\|18\|60'
     remarks 2B unclear-person '[]'
+}
+
+a_score_that_depends_on_who_somebody_is_stops_the_term() {
+    sheet 2A && upload 1 'Same Name' '' 02-01 && upload 2 'Same Name' '' 02-08
+    sheet 2B && upload 11 'Same Name' one 02-17
+    shows 2 'Same Name.*teams.csv' term staff
+    holds 'nothing is published' test ! -e staff/grades/2B
+
+    sheet 2B && upload 11 'Same Name' one 02-15 && settle '.scores = "sum"'
+    shows 2 'Same Name.*teams.csv' term staff
 }
 
 the_university_may_change_all_addresses() {
     thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Bo Birch' bo 02-08
     sheet 2B && upload 11 'Ada Ash' ash 02-15 && upload 12 'Bo Birch' birch 02-15
-    grades '60/3 48/0'
+    grades '30/3 30/0'
     remarks 2B input '[[]]'
 }
 
@@ -143,7 +169,7 @@ the_other_platforms_have_lasting_ids() {
         "from_$platform" staff/uploads/2B ada 'New Name' 3 && "from_$platform" staff/uploads/2B bo 'New Name' 4
         put 2A/times.csv id,submitted bo,2027-02-08T20:00Z
         put 2B/times.csv id,submitted {ada,bo},2027-02-15T20:00Z
-        name=2B grades '60/3 48/0'
+        name=2B grades '30/3 30/0'
     done
 }
 
@@ -156,23 +182,76 @@ teams_form_and_split_and_free_days_carry_over_only_on_request() {
     sheet later && upload 32 'Bo Birch' bo 03-03 && upload 34 'Di Dogwood' di 03-03
     grades '100/1 100/1'
     has_scores 2A '30/3 15/0'
-    has_scores 2B '45/0 60/3 45/3'
-    has_scores 2C '100/3 85/0 85/3'
+    has_scores 2B '30/3 30/0 30/3'
+    has_scores 2C '40/3 40/0 40/3'
 
     settle '.carry_late_days = true' && settle 'del(.late_days)' later.json
     grades '80/0 100/1'
 }
 
-whoever_skips_a_deadline_keeps_the_last_score() {
+each_member_of_a_late_team_spends_their_own_days_and_reads_their_own_feedback() {
+    sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Bo Birch' bo 02-09
+    sheet 2B && upload 11 'Ada Ash' ada 02-17 Red && upload 12 'Bo Birch' bo 02-17 Red
+    decide 'Ada Ash,2B,,-1,,,absent from the review' 'Red,2B,,-2,,,no comments'
+    grades '27/1 22/0'
+    sheet_says 2B '27 22'
+
+    expect 0 'absent from the review' unzip -p staff/grades/2B/feedback.zip 'Ada Ash_11*/feedback.txt'
+    has 'no comments'
+    expect 0 '^raftlab: 22 of 30' unzip -p staff/grades/2B/feedback.zip 'Bo Birch_12*/feedback.txt'
+    has 'no comments'
+    has_no 'absent from the review'
+
+    shows 0 '^confirmed' appeal 'staff/grades/2B/people/Ada Ash_11/report.json' --course staff
+    has '^score: 27 there, 27 here'
+}
+
+whoever_skips_a_deadline_has_no_score_there() {
     mkdir -p staff/uploads/2{A,B} && tee staff/uploads/{2A/bo,2A/ada,2B/ada}.c <"$scratch/raft.c" >/dev/null
     put 2A/times.csv name,submitted {ada,bo}',on time' cy,
     put 2A/teams.csv name ada bo cy
     put 2B/times.csv name,submitted 'ada,on time'
+    decide 'cy,2A,,,12,,by mail' 'bo,2A,,-1,,,style'
+    name=2B grades '30/3 /3 /3'
+    sums '60\|29\|12'
+
     decide 'cy,2A,,,12,,by mail' 'bo,2A,,-1,,,style' 'bo,2B,,,5,,on paper'
-    name=2B grades '60/3 34/3 12/3'
+    name=2B grades '30/3 5/3 /3'
+    sums '60\|34\|12'
 
     decide 'bo,2B,,,5,,too late,2A'
-    shows 2 "'bo' has no upload here, and keeps the score of 2A" term staff
+    shows 2 'no test of part 2A earns points at 2B' term staff
+}
+
+# ---- Sums ----
+
+a_course_without_the_key_imports_sums() {
+    sheet 2A && upload 1 'Ada Ash' ada 02-06
+    sheet 2B && upload 11 'Ada Ash' ada 02-15 && upload 12 'Bo Birch' bo 02-15
+    grades '30/0 30/3'
+    sheet_says 2B '30 30'
+    cp staff/grades/term.csv before.csv
+
+    settle 'del(.scores)'
+    shows 0 '^import staff/grades/2B/gradebook.csv$' term staff
+    has_no 'has changed'
+    sheet_says 2B '54 30'
+    holds 'the table is the same' cmp before.csv staff/grades/term.csv
+}
+
+an_excuse_concerns_its_deadline_and_withholds_the_sum() {
+    thorough || return
+    canvas 2A/one.zip birchbo_102_2
+    canvas 2B/one.zip ashada_101_3 && canvas 2B/two.zip birchbo_102_4
+    put 2A/book.csv 'Student,ID,Section,Lab 2A (1)' 'Points Possible,,,30' 'Ada Ash,101,A,EX' 'Bo Birch,102,A,'
+    put 2B/book.csv 'Student,ID,Section,Lab 2B (2)' 'Points Possible,,,30' 'Ada Ash,101,A,' 'Bo Birch,102,A,'
+    name=2B grades '30/3 30/3'
+    holds 'she has all points of 2B' grep -q '^Ada Ash,101,A,30' staff/grades/2B/gradebook.csv
+    sums '60\|no sum for raft: excused from 2A'
+
+    settle '.scores = "sum"'
+    shows 0 'the sum of Ada Ash.* is withheld: excused from 2A' term staff
+    expect 1 '^0$' grep -c '^Ada Ash' staff/grades/2B/gradebook.csv
 }
 
 # ---- Decisions ----
@@ -201,7 +280,7 @@ namesakes_are_told_apart_in_remarks() {
     shows 0 "lacks: 'Ada Ash .ada@example.edu.', 'Ada Ash .ash@example.edu.'" term staff
 }
 
-a_decision_holds_at_later_deadlines_until_its_row_is_deleted() {
+a_decision_holds_at_its_deadline_until_its_row_is_deleted() {
     sheet 2A && upload 1 'Ada Ash' ada 02-01
     decide 'Ada Ash,2A,,-4,,,copied' 'Nobody Known,2B,1'
     shows 0 '^1 decision waits for staff/uploads/2B$' term staff
@@ -209,28 +288,28 @@ a_decision_holds_at_later_deadlines_until_its_row_is_deleted() {
     sheet 2B && upload 11 'Ada Ash' ada 02-15
     shows 2 "nobody is known as 'Nobody Known'" term staff
     decide 'Ada Ash,2A,,-4,,,copied a helper'
-    grades 56/3
+    grades 30/3
     has_scores 2A 26/3
 
     decide
-    shows 0 'Ada Ash_11 has changed from 56 to 60' term staff
+    shows 0 'Ada Ash.* has changed from 26 to 30' term staff
+    has_no '^import staff/grades/2B'
     has '^import staff/grades/2A/gradebook.csv$'
     shows 0 '^there is nothing new to import$' term staff
 }
 
-a_score_covers_the_tests_that_are_first_graded_at_its_deadline() {
+a_score_covers_only_the_tests_of_its_deadline() {
     thorough || return
     settle '.parts += [{name: "strict", tests: [{needs: "2A", test: "TestStrictRefusedVote", points: 4},
                                                 {needs: "2B", test: "TestStrictOldLeader", points: 6}]}]' raft.json
     sheet 2A && upload 1 'Ada Ash' ada 02-01
     sheet 2B && upload 11 'Ada Ash' ada 02-15
 
-    decide 'Ada Ash,2A,,,20,,agreed' && grades 56/3
-    decide 'Ada Ash,2B,,,20,,agreed' && grades 54/3
-    decide 'Ada Ash,2A,,,1,,appeal,strict' && grades 67/3
-    decide 'Ada Ash,2A,,,1,,paper,total' && grades 70/3
-    has_scores 2A 1/3
-    decide 'Ada Ash,2A,,,20,,agreed' 'Ada Ash,2B,,,25,,agreed anew,2A' && grades 61/3
+    decide 'Ada Ash,2A,,,20,,agreed' && grades 36/3 && sums 56
+    decide 'Ada Ash,2A,,,1,,appeal,strict' && grades 36/3 && sums 67
+    decide 'Ada Ash,2A,,,1,,paper,total' && grades 36/3 && sums 37
+    decide 'Ada Ash,2B,,,20,,agreed' && grades 20/3 && sums 54
+    decide 'Ada Ash,2A,,,2,,half,strict' 'Ada Ash,2B,,,3,,half,strict' && grades 33/3 && sums 65
     holds 'no student learns which tests that covers' is_true '.corrections | map(has("tests")) == [false]' \
         'staff/grades/2B/reports/Ada Ash_11/student/report.json'
 
@@ -238,8 +317,6 @@ a_score_covers_the_tests_that_are_first_graded_at_its_deadline() {
     shows 2 'is above the 34 points' term staff
     decide 'Ada Ash,2A,,,20,,agreed' 'Ada Ash,2A,,,1,,appeal,strict'
     shows 2 'decisions.csv:3: .*decisions.csv:2 already sets the score' term staff
-    decide 'Ada Ash,2A,,,20,,agreed' 'Ada Ash,2B,,,1,,appeal,strict'
-    shows 2 "the scores of 'Ada Ash' for 2A and for strict have tests in common" term staff
 }
 
 an_extension_covers_its_own_deadline_unless_it_names_all() {
@@ -248,10 +325,10 @@ an_extension_covers_its_own_deadline_unless_it_names_all() {
     sheet 2A && upload 1 'Ada Ash' ada 02-03
     sheet 2B && upload 11 'Ada Ash' ada 02-17 && upload 12 'Eve Elm' eve 02-15
 
-    decide 'Ada Ash,2A,2' && grades '54/ 30/'
-    decide 'Ada Ash,2A,2,,,,,all' && grades '60/ 30/'
+    decide 'Ada Ash,2A,2' && grades '24/ 30/'
+    decide 'Ada Ash,2A,2,,,,,all' && grades '30/ 30/'
     printf '%s\n' 'name,deadline,until,late days' 'Ada Ash,2A,,3' 'Eve Elm,2A,2027-02-15 23:59' >staff/decisions.csv
-    grades '57/0 60/'
+    grades '27/0 30/'
 }
 
 a_row_for_a_part_applies_within_a_larger_deadline() {
@@ -282,15 +359,15 @@ moodles_due_date_is_an_extension() {
 }
 
 # Such an upload looks like a fault of the machine.
-an_upload_that_was_not_graded_passes_nothing_unless_it_is_corrected() {
+an_upload_that_was_not_graded_withholds_the_sum_unless_it_is_corrected() {
     thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01 && echo '#error No space left on device' >>"$file"
     upload 2 'Bo Birch' bo 02-01 && echo '#error No space left on device' >>"$file"
     sheet 2B && upload 11 'Ada Ash' ada 02-15 && upload 12 'Bo Birch' bo 02-15
     decide 'Ada Ash,2A,,,12,,read by hand'
-    ends=2 grades '42/3 30/3'
+    ends=2 grades '30/3 30/3'
     has_scores 2A '12/3 /3'
-    remarks 2B not-carried '[["Bo Birch_12"]]'
+    sums '42\|no sum for raft: no score yet for 2A'
     shows 0 '^confirmed' appeal 'staff/grades/2B/reports/Ada Ash_11/student/report.json' --course staff
 }
 
@@ -353,7 +430,7 @@ canvas_gives_no_time_to_a_replaced_or_late_upload() {
     put 2B/times.csv name,submitted 'ashada_101,2027-02-02 10:00'
     shows 2 'Canvas marks the uploads below as late' term staff
     put 2B/times.csv name,submitted 'ashada_101,2027-02-16 10:00'
-    name=2B grades 60/2
+    name=2B grades 30/2
 }
 
 a_resubmission_on_gradescope_has_its_own_name_and_time() {
@@ -390,7 +467,7 @@ no_graded_upload_vanishes_unless_it_is_withdrawn() {
 
     rm staff/uploads/2A/t*.zip
     shows 2 '^    birchbo_102,withdrawn [0-9a-f]{8}$' term staff && confirm 2A
-    shows 0 '^birchbo_102 is no longer among the submissions' term staff
+    shows 0 '^the score of birchbo has changed from 30 to none' term staff
     has_scores 2A 30/3
 }
 
@@ -422,6 +499,21 @@ a_folder_that_would_give_wrong_scores_stops_the_term() {
     holds 'they stay' grep -qx mine staff/grades/2A/grades.csv
 }
 
+a_graded_deadline_keeps_its_tests() {
+    settle 'del(.parts[].deadline)' raft.json
+    sheet 2B && upload 11 'Ada Ash' ada 02-15
+    grades 60/3
+
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    shows 2 'uploads/2A.* 2B' term staff
+    rm -r staff/uploads/2A
+
+    sheet 2C && upload 21 'Ada Ash' ada 02-22
+    grades 40/3
+    sheet raft && upload 31 'Ada Ash' ada 02-22
+    shows 2 'no test is left for the deadline raft' term staff
+}
+
 the_course_settles_a_column_that_is_in_doubt() {
     thorough || return
     canvas 2A/submissions.zip ashada_101_1
@@ -439,8 +531,8 @@ a_preview_lists_the_changes_and_writes_nothing() {
     sheet 2B && upload 11 'Ada Ash' ada 02-15
     decide 'Ada Ash,2A,5'
     before=$(listing)
-    shows 0 'Ada Ash_1 would change from 24 to 30' term staff --check
-    has '60 of 60 +graded +Ada Ash_11'
+    shows 0 'Ada Ash.* would change from 24 to 30' term staff --check
+    has '30 of 30 +graded +Ada Ash_11'
     holds 'no file has changed' test "$before" = "$(listing)"
 }
 
@@ -465,7 +557,7 @@ a_damaged_record_gives_the_same_scores_or_a_message() {
     thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-06
     sheet 2B && upload 11 'Ada Ash' ada 02-15
-    grades 54/0
+    grades 30/0
     rm -r staff/uploads && mv staff whole
 
     mapfile -t files < <(cd whole && find record -type f ! -path 'record/programs/*' ! -path 'record/2B/*')
@@ -474,7 +566,7 @@ a_damaged_record_gives_the_same_scores_or_a_message() {
             rm -rf staff && cp -R whole staff && $damage "staff/$file"
             "$lab" term staff >"$out" 2>&1
             outcome="$?:$(scores 2A):$(scores 2B)"
-            [[ $outcome == '0:24/0:54/0' ]] || { [[ $outcome == '2:24/0:54/0' ]] && grep -q '^raftlab: ' "$out"; }
+            [[ $outcome == '0:24/0:30/0' ]] || { [[ $outcome == '2:24/0:30/0' ]] && grep -q '^raftlab: ' "$out"; }
             fact "$damage $file gives $outcome" $?
         done
     done
@@ -504,9 +596,9 @@ the_same_command_finishes_after_a_kill_or_a_full_disk() {
             [[ $first != *'status 0' ]] || break
 
             shows 0 '' term staff
-            grep -q 'Ada Ash_1 has changed from 24 to 30' "$out" && grep -q '^import staff/grades/2A/gradebook.csv' "$out"
+            grep -q 'Ada Ash.* has changed from 24 to 30' "$out" && grep -q '^import staff/grades/2A/gradebook.csv' "$out"
             fact "after $fault=$n, the staff still learn of the change" $? "$first"
-            holds 'the scores are whole' test "$(scores 2A) $(scores 2B)" = '30/3 60/3'
+            holds 'the scores are whole' test "$(scores 2A) $(scores 2B)" = '30/3 30/3'
         done
         fact "$fault has ended the command at many places, but not at all" $((n < 30 || n >= 200))
     done
@@ -544,11 +636,6 @@ a_deadline_follows_the_zone_of_the_course() {
     shows 2 'zone: must be' term staff
     settle 'del(.zone)' && settle '.parts[0].deadline = "2027-11-08 23:59"' raft.json
     shows 2 'deadline: must be' term staff
-}
-
-drawn_terms_have_the_scores_of_the_model_after_any_history() {
-    thorough || return
-    tally "$root/tests/support/term_people.py" "$lab" 1 "$(exhaustive && echo 12 || echo 3)"
 }
 
 run_cases "$@"

@@ -6,36 +6,39 @@ Usage: term_people.py PROGRAM FIRST_SEED COUNT
 Each term is played twice. First the staff know everything in advance, and everybody has one name of their own.
 Then there are namesakes and new names and numbers, the staff learn of their decisions late and in any order,
 and they rename, copy and remove folders in between.
-term_model.py has the laws about one student.
 """
 import csv
 import json
-import math
 import os
-import random
 import re
 import shutil
+import subprocess
 import sys
 import tempfile
-from dataclasses import dataclass, field
+import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from term_model import DAY, EMPTY, ROOT, START, STRICT, Upload, stamp, write_course, write_table
-from term_model import term as run_term
+from term_model import DAY, LABS, PARTS, PEOPLE, ROOT, STRICT, TESTS, Decision, Term, lab_of
 
-PARTS = ["2A", "2B", "2C", "3A", "3B"]
-LABS = [range(0, 3), range(3, 5)]
-# For each test, the number of its deadline, and a test of term_model.py that the same code passes.
-TESTS = {"TestInitialElection2A": (0, "TestInitialElection2A"), STRICT: (0, STRICT), "TestBasicAgree2B": (1, "TestBasicAgree2B"),
-         "TestPersist12C": (2, "TestPersist12C"), "TestReElection2A": (3, "TestInitialElection2A"), "TestRPCBytes2B": (4, "TestBasicAgree2B")}
+PROGRAM = os.path.abspath(sys.argv[1])
 PLATFORMS = ["moodle", "canvas", "folders"]
-PEOPLE = range(6)
 results = []
 
 
-def lab_of(k):
-    return LABS[k >= LABS[1].start]
+def check(law, holds, *facts):
+    results.append(holds)
+    if not holds:
+        print(f"{law}:", *facts)
+
+
+def stamp(when):
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(when))
+
+
+def write_table(path, *rows):
+    with open(path, "w", newline="", encoding="utf-8") as file:
+        csv.writer(file).writerows(rows)
 
 
 def read_rows(path):
@@ -43,113 +46,22 @@ def read_rows(path):
         return list(csv.DictReader(file))
 
 
-@dataclass
-class Deadline:
-    teams: list  # of all who are in the class, each with its upload or None
-    extensions: list = field(default_factory=list)  # person, deadline, days
-    corrections: list = field(default_factory=list)  # person, deadline, "points" or "score", number
-
-    def team_of(self, person):
-        return next(((members, upload) for members, upload in self.teams if person in members), ([], None))
+def number_in(cell):
+    return float(cell) if cell else None
 
 
-class Term:
-    """What really happened, and the scores that docs/deadlines.md gives for it."""
-
-    def __init__(self, seed):
-        self.rng = rng = random.Random(seed)
-        gap = rng.choice([3, 7])
-        self.due = [START + k * gap * DAY for k in range(len(PARTS))]
-        self.penalty = rng.choice([.05, .1])
-        self.free = [rng.choice([0, 3, 3, 5]), rng.choice([0, 0, 2])]
-        self.points = {test: rng.randint(5, 30) for test in TESTS}
-
-        stays = [range(len(PARTS))] * 4 + [range(rng.randint(1, 3), len(PARTS)), range(rng.randint(1, 4))]
-        self.deadlines = [self.draw_deadline(k, [p for p in PEOPLE if k in stays[p]]) for k in range(len(PARTS))]
-        for person in rng.sample(PEOPLE, 3):
-            k = rng.choice(stays[person])
-            part = rng.randint(lab_of(k).start, k) if self.deadlines[k].team_of(person)[1] else k
-            self.deadlines[k].corrections.append((person, part, *rng.choice([("points", -2), ("score", 5)])))
-
-    def draw_deadline(self, k, people):
-        """Person 0 is always punctual, and so is her team."""
-        rng, teams = self.rng, []
-        rng.shuffle(people)
-        while people:
-            members = sorted(people.pop() for _ in range(min(len(people), rng.choice([1, 1, 2, 3]))))
-            stage = k - lab_of(k).start
-            late = 0 if 0 in members else rng.choice([-DAY, 0, 600, DAY + 3600, 3 * DAY, 5 * DAY])
-            upload = Upload(rng.choice([stage, stage, stage, stage - 1, EMPTY]), rng.random() < .5, self.due[k] + late)
-            teams.append((members, None if teams and len(members) == 1 and rng.random() < .25 else upload))
-
-        granted = rng.sample([members[-1] for members, _ in teams], min(len(teams), rng.choice([0, 1, 2])))
-        return Deadline(teams, [(person, rng.choice(lab_of(k)), rng.choice([1, 2, 5])) for person in granted])
-
-    def days_at_start(self, people, k):
-        if k in LABS[0]:
-            return self.free[0]
-        known = [(person, max(listed)) for person in people
-                 if self.free[0] and (listed := [n for n in LABS[0] if self.deadlines[n].team_of(person)[0]])]
-        days = [self.prices(person, last, [person], last)[1] for person, last in known]
-        if len(known) < len(people) and not self.free[1]:
-            days.append(self.free[0])
-        return max(days, default=self.free[1])
-
-    def prices(self, person, k, team, joined):
-        """The days that each passing test is charged at deadline k, and the free days left.
-
-        Before the deadline `joined`, the uploads of the whole team count, at the latest of their times.
-        """
-        steps = range(lab_of(k).start, k + 1)
-        mine = {n: [self.deadlines[n].team_of(p) for p in (team if n < joined else [person])] for n in steps}
-        uploads = {n: [upload for _, upload in mine[n] if upload] for n in steps}
-
-        def days_late(n, part):
-            extra = max((days for m in steps for who, what, days in self.deadlines[m].extensions
-                         if what == part and any(who in members for members, _ in mine[m])), default=0)
-            return max(0, math.ceil((max(upload.time for upload in uploads[n]) - self.due[part]) / DAY) - extra)
-
-        left, spent = self.days_at_start(team, k), {}
-        for n in steps:
-            spent[n] = min(days_late(n, n), left) if uploads[n] else 0
-            left -= spent[n]
-
-        return {test: min(days_late(n, part) - (spent[n] if n == part else 0)
-                          for n in range(part, k + 1) if any(upload.passes(like) for upload in uploads[n]))
-                for test, (part, like) in TESTS.items() if part in steps and uploads[k] and uploads[k][0].passes(like)}, left
-
-    def earned(self, person, k):
-        """A test keeps the lowest price that it had for the person alone, or for any team since it was due."""
-        charged, _ = self.prices(person, k, [person], k)
-        for joined in range(lab_of(k).start, k + 1):
-            shared, _ = self.prices(person, k, self.deadlines[joined].team_of(person)[0] or [person], joined)
-            charged = {test: min(days, shared[test]) if TESTS[test][0] <= joined else days for test, days in charged.items()}
-        return {test: self.points[test] * max(0, 1 - days * self.penalty) for test, days in charged.items()}
-
-    def grade(self, person, k):
-        earned, left = self.earned(person, k), self.prices(person, k, [person], k)[1]
-        has_score, extra = self.deadlines[k].team_of(person)[1] is not None, 0
-        kept = self.grade(person, k - 1)[0] if not has_score and k > lab_of(k).start else None
-        if kept is not None:
-            return round(max(0, kept + sum(row[3] for row in self.deadlines[k].corrections if row[0] == person)), 2), left
-
-        for n in range(lab_of(k).start, k + 1):
-            for _, part, kind, number in (row for row in self.deadlines[n].corrections if row[0] == person):
-                extra += number
-                if kind == "score":
-                    earned = {test: points for test, points in earned.items() if TESTS[test][0] != part}
-                    has_score |= n == k
-        return round(max(0, sum(earned.values()) + extra), 2) if has_score else None, left
-
-    def book(self, k):
-        return {person: self.grade(person, k) for members, _ in self.deadlines[k].teams for person in members}
+def run_term(course, *words, status=0):
+    """Returns what the command has printed."""
+    run = subprocess.run([PROGRAM, "term", course, *words], capture_output=True, text=True, check=False)
+    assert run.returncode == status, (course, words, run.returncode, run.stdout, run.stderr)
+    return run.stdout + run.stderr
 
 
 class Staff:
     """Writes a term's files as one platform has them, and grades it."""
 
-    def __init__(self, term, platform, is_confusing):
-        self.term, self.platform, self.course = term, platform, Path("staff")
+    def __init__(self, term, platform, scores, is_confusing):
+        self.term, self.platform, self.scores, self.course = term, platform, scores, Path("staff")
         self.unknown = set()  # the deadlines and kinds of news that have not reached the staff
         self.reason = "decided"
         self.names = [[f"Person {chr(ord('A') + person)}" for person in PEOPLE] for _ in PARTS]
@@ -170,13 +82,17 @@ class Staff:
         return 100 + person if self.platform == "canvas" else f"p{person}@example.edu"
 
     def write_rubrics(self, points, due):
-        write_course(self.course, {"raft": "first.json", "kvraft": "second.json"}, carry_late_days=True)
-        for lab, free, name in zip(LABS, self.term.free, ["first", "second"], strict=True):
+        self.course.mkdir(exist_ok=True)
+        Path(self.course, "course.json").write_text(json.dumps(
+            {"format": "raftlab-course/1", "secret": "the same seeds in every term", "carry_late_days": True,
+             "scores": self.scores, "labs": {name: f"{name}.json" for name in LABS}}))
+        for name, lab in LABS.items():
             rows = {test: {"test": test, "points": points[test]} for test in TESTS}
             parts = [{"name": PARTS[k], "deadline": stamp(due[k]), "tests": [rows[t] for t in TESTS if TESTS[t][0] == k and t != STRICT]} for k in lab]
             parts += [{"name": "more", "needs": "2A", "tests": [rows[STRICT]]}] if 0 in lab else []
             Path(self.course, f"{name}.json").write_text(json.dumps(
-                {"seeds": 1, "feedback": "rule", "late_penalty": self.term.penalty, "late_days": free, "parts": parts}))
+                {"seeds": 1, "feedback": "rule", "late_penalty": self.term.penalty, "grace_minutes": self.term.grace,
+                 "late_days": self.term.free[lab], "parts": parts}))
 
     def uploads(self, k):
         return self.course / "uploads" / PARTS[k]
@@ -206,7 +122,8 @@ class Staff:
 
     def maximum(self, k):
         """Canvas has a row for it."""
-        points = sum(self.term.points[test] for test, (part, _) in TESTS.items() if lab_of(k).start <= part <= k)
+        first = lab_of(k).start if self.scores == "sum" else k
+        points = sum(self.term.points[test] for test, (part, _) in TESTS.items() if first <= part <= k)
         return [("Points Possible", "", "", "", points)] if self.platform == "canvas" else []
 
     def heading(self):
@@ -218,42 +135,51 @@ class Staff:
                     *((self.key(members[0]), stamp(self.term.due[k] + 2 * DAY if (k, "times") in self.unknown else upload.time))
                       for members, upload in self.term.deadlines[k].teams if upload))
 
+    def reason_of(self, k, row):
+        return f"{self.reason} at {PARTS[k]} for {row.people}"
+
     def write_decisions(self):
-        rows = []
+        columns, rows = ["days", "points", "score"], []
         for k, deadline in enumerate(self.term.deadlines):
-            rows += [(self.key(who), PARTS[k], PARTS[part] * (part != k), days)
-                     for who, part, days in deadline.extensions if (k, "days") not in self.unknown]
-            rows += [(self.key(who), PARTS[k], PARTS[part] * (part != k), "", *((number, "") if what == "points" else ("", number)), self.reason)
-                     for who, part, what, number in deadline.corrections if (k, "fixes") not in self.unknown]
+            for row in (row for row in deadline.decisions if (k, row.column) not in self.unknown):
+                who = ("", f"Team {row.people[0]}") if len(row.people) > 1 else (self.key(row.people[0]), "")
+                rows.append((*who, PARTS[k], row.part, *(row.number if column == row.column else "" for column in columns),
+                             self.reason_of(k, row)))
 
         self.term.rng.shuffle(rows)
-        write_table(self.course / "decisions.csv", (self.heading(), "deadline", "part", "days", "points", "score", "reason"), *rows)
+        write_table(self.course / "decisions.csv", (self.heading(), "name", "deadline", "part", *columns, "reason"), *rows)
 
-    def book(self, k):
-        """Each person's score in the grade book, and their free days."""
-        folder = self.course / "grades" / PARTS[k]
-        days = {number.removeprefix("upload"): int(row["late_days_left"] or 0)
-                for row in read_rows(folder / "grades.csv") for number in row["id"].split("; ")}
+    # ---- What the command has written ----
+
+    def grades(self, k):
+        return self.course / "grades" / PARTS[k]
+
+    def row(self, person, k):
+        [row] = [row for row in read_rows(self.grades(k) / "grades.csv") if row["id"].removeprefix("upload") == str(self.numbers[k][person])]
+        return row
+
+    def imported(self, person, k):
         heading = {"moodle": "Identifier", "canvas": "ID", "folders": "email"}[self.platform]
-        scores = {row[heading]: float(row[f"Lab {PARTS[k]} (7)"]) for row in read_rows(folder / "gradebook.csv")}
+        key = f"Participant {self.numbers[k][person]}" if self.platform == "moodle" else str(self.key(person))
+        return next((float(row[f"Lab {PARTS[k]} (7)"]) for row in read_rows(self.grades(k) / "gradebook.csv") if row[heading] == key), None)
 
-        def score(person):
-            return scores.get(f"Participant {self.numbers[k][person]}" if self.platform == "moodle" else str(self.key(person)))
+    def term_row(self, person):
+        heading = "id" if self.platform == "canvas" else "email"
+        [row] = [row for row in read_rows(self.course / "grades/term.csv") if row[heading] == str(self.key(person))]
+        return row
 
-        return {person: (score(person), days[str(self.numbers[k][person])])
-                for members, _ in self.term.deadlines[k].teams for person in members}
+    def feedback(self, person, k):
+        row = self.row(person, k)
+        own = self.grades(k) / "people" / f"{row['name']}_{row['id']}"
+        return ((own if own.exists() else self.grades(k) / "reports" / row["submission"] / "student") / "feedback.txt").read_text()
 
     def books(self):
-        return [self.book(k) for k in range(len(PARTS))]
+        """The score and the free days of each person at each deadline."""
+        return {(person, k): (number_in(row["score"]), int(row["late_days_left"] or 0))
+                for k, deadline in enumerate(self.term.deadlines) for person in deadline.people() for row in [self.row(person, k)]}
 
 
-DECISIONS = [(k, kind) for k in range(len(PARTS)) for kind in ["times", "days", "fixes"]]
-
-
-def check(law, holds, *facts):
-    results.append(holds)
-    if not holds:
-        print(f"{law}:", *facts)
+DECISIONS = [(k, kind) for k in range(len(PARTS)) for kind in ["times", "days", "points", "score"]]
 
 
 def play_in_order(staff):
@@ -324,7 +250,7 @@ ACCIDENTS = [rename_course, copy_course, remove_grades, rename_grades, remove_up
 def play_in_disorder(staff):
     """After a piece of news or an accident, the staff may or may not run the command."""
     term, rng = staff.term, staff.term.rng
-    staff.unknown = set(late := rng.sample(DECISIONS, 6))
+    staff.unknown = set(late := rng.sample(DECISIONS, 8))
     staff.write_rubrics({**term.points, STRICT: 1}, [term.due[0] - DAY, *term.due[1:]])
     staff.write_decisions()
 
@@ -364,48 +290,106 @@ def start_afresh(staff):
     return staff.books()
 
 
-def check_laws(term, books, label):
-    for k, book in enumerate(books):
-        check(f"{label}: the model", book == term.book(k), PARTS[k], book, term.book(k))
-        check(f"{label}: free days are kept", book[0][1] == term.days_at_start([0], k) >= term.free[0], PARTS[k], book)
+# ---- The laws ----
 
-        # The scores agree with the model, so its points for single tests are theirs.
-        for person in book if k not in (lab.start for lab in LABS) else []:
-            old, new = term.earned(person, k - 1), term.earned(person, k)
-            check(f"{label}: points are kept", all(new[test] >= old[test] for test in old if test in new), PARTS[k], person, old, new)
+def check_feedback(staff, person, k, label):
+    score, text = staff.term.score(person, k), staff.feedback(person, k)
+    shown = re.match(r"raftlab: ([\d.]+) of", text)
+    check(f"{label}: the feedback has the score", (shown and float(shown[1])) == score, PARTS[k], person, score, text)
+
+    for n, deadline in enumerate(staff.term.deadlines):
+        for row in (row for row in deadline.decisions if row.column != "days"):
+            check(f"{label}: the feedback has the person's own corrections",
+                  (staff.reason_of(n, row) in " ".join(text.split())) == (n == k and person in row.people), PARTS[k], person, row, text)
 
 
-def check_extension(staff, before, label):
-    """It lowers no score, and the preview lists the changes that the command then makes."""
-    deadline = staff.term.deadlines[0]
-    person = max(members[0] for members, upload in deadline.teams if upload and upload.time == max(u.time for _, u in deadline.teams if u))
-    deadline.extensions = [row for row in deadline.extensions if row[:2] != (person, 0)] + [(person, 0, 6)]
+def check_outputs(staff, label):
+    """Each file has what the model gives."""
+    term = staff.term
+    for (person, k), got in staff.books().items():
+        score, facts = term.score(person, k), (PARTS[k], person)
+        check(f"{label}: the model", got == (score, term.days_after(person, k)), *facts, got, score, term.days_after(person, k))
+        check(f"{label}: the file to import", staff.imported(person, k) == (term.sum(person, k) if staff.scores == "sum" else score), *facts)
+        check_feedback(staff, person, k, label)
+
+        row = staff.row(person, k)
+        terms = [float(row[column] or 0) for column in row if column.split()[0] in [*PARTS, "more", "adjustment", "corrections"]]
+        check(f"{label}: the columns add up", round(sum(terms), 2) == (score or 0), *facts, row)
+
+    for person in PEOPLE:
+        row = staff.term_row(person)
+        for name, lab in LABS.items():
+            last = max((k for k in lab if person in term.deadlines[k].people()), default=None)
+            got = [number_in(row[column]) for column in [*(PARTS[k] for k in lab), f"{name} sum"]], int(row.get(f"{name} free days") or 0)
+            wanted = [*(term.score(person, k) for k in lab), term.sum(person, lab[-1])], 0 if last is None else term.days_after(person, last)
+            check(f"{label}: term.csv", got == wanted, person, got, wanted)
+
+
+def pass_all(deadline, members, upload):
+    """New code needs a later time."""
+    upload.stage, upload.has_bug, upload.time = 2, False, upload.time + 1
+
+
+def upload_earlier(deadline, members, upload):
+    upload.time -= 2 * DAY
+
+
+def extend(deadline, members, upload):
+    deadline.decisions = [row for row in deadline.decisions if (row.people, row.column, row.part) != (members[-1:], "days", "")]
+    deadline.decisions.append(Decision(members[-1:], "days", 6))
+
+
+def award(deadline, members, upload):
+    deadline.decisions = [row for row in deadline.decisions if (row.people, row.column) != (members[:1], "points")]
+    deadline.decisions.append(Decision(members[:1], "points", 1))
+
+
+def listed_changes(output, verb):
+    sections = re.split(r"^(\w+):$", output, flags=re.MULTILINE)
+    return sorted((name, *change) for name, text in zip(sections[1::2], sections[2::2], strict=True)
+                  for change in re.findall(rf"^the score of .* {verb} from (\S+) to ([\w.]*\w)", text, re.MULTILINE))
+
+
+def check_improvement(staff, improve, label):
+    """It helps the latest upload of one deadline."""
+    term, k = staff.term, staff.term.rng.choice([0, 0, 1, 3])
+    before, sums = staff.books(), [staff.term_row(person) for person in PEOPLE]
+    days = {key: term.days_before(*key) for key in before}
+    improve(term.deadlines[k], *max((team for team in term.deadlines[k].teams if team[1]), key=lambda team: team[1].time))
+    staff.write_class(k)
     staff.write_decisions()
 
-    preview = re.findall(r"of (.*) would change (from \S+ to [\w.]+)", run_term(staff.course, "--check"))
+    preview = listed_changes(run_term(staff.course, "--check"), "would change")
     check(f"{label}: a preview changes nothing", staff.books() == before)
-    changes = re.findall(r"of (.*) has changed (from \S+ to [\w.]+)", run_term(staff.course))
+    listed = listed_changes(run_term(staff.course), "has changed")
     after = staff.books()
-    check(f"{label}: the preview is right", preview == changes, preview, changes)
-    check(f"{label}: the model after an extension", after == [staff.term.book(k) for k in range(len(PARTS))], after)
-    check(f"{label}: an extension lowers no score",
-          all((new[p][0] or 0) >= (old[p][0] or 0) for old, new in zip(before, after, strict=True) for p in old), before, after)
+    check_outputs(staff, label)
+
+    changed = [key for key in before if before[key][0] != after[key][0]]
+    changes = sorted((PARTS[key[1]], f"{before[key][0]:g}", f"{after[key][0]:g}") for key in changed)
+    check(f"{label}: each change has one line, also in the preview", preview == listed == changes, preview, listed, changes)
+    check(f"{label}: only free days reach another deadline", all(key[1] == k or term.days_before(*key) != days[key] for key in changed), changed)
+    check(f"{label}: no sum falls", all(float(staff.term_row(person)[f"{name} sum"] or 0) >= float(sums[person][f"{name} sum"] or 0)
+                                        for person in PEOPLE for name in LABS), before, after)
 
 
 def main():
     first, count = map(int, sys.argv[2:])
     for seed in range(first, first + count):
-        term, platform, label = Term(seed), PLATFORMS[seed % len(PLATFORMS)], f"seed {seed}"
+        term, label = Term(seed), f"seed {seed}"
+        platform, scores = PLATFORMS[seed % len(PLATFORMS)], ["deadline", "sum"][seed % 2]
         with tempfile.TemporaryDirectory() as plain, tempfile.TemporaryDirectory() as confusing:
             os.chdir(plain)
-            books = play_in_order(Staff(term, platform, is_confusing=False))
-            check_laws(term, books, label)
+            staff = Staff(term, platform, scores, is_confusing=False)
+            books = play_in_order(staff)
+            check_outputs(staff, label)
 
             os.chdir(confusing)
-            staff = Staff(term, platform, is_confusing=True)
+            staff = Staff(term, platform, scores, is_confusing=True)
             others = play_in_disorder(staff)
             check(f"{label}: names, numbers, accidents and the order of the news change nothing", others == books, books, others)
-            check_extension(staff, others, label)
+            for improve in [pass_all, upload_earlier, extend, award]:
+                check_improvement(staff, improve, f"{label}, {improve.__name__}")
             last = staff.books()
             check(f"{label}: any history gives the scores of a fresh start", start_afresh(staff) == last, last)
             os.chdir(ROOT)

@@ -24,7 +24,7 @@
 /* What the server would read now, in ms, also while it is down or paused.
  * Compare a time that a server reports only with that server's own clock:
  *     bool still_holds = server_clock_ms(c, i) < until_ms[i]; */
-#define server_clock_ms(c, server)       test_clock_ms(TEST_AT(c), server, false)
+#define server_clock_ms(c, server) test_clock_ms(TEST_AT(c), server, false)
 #define server_time_of_day_ms(c, server) test_clock_ms(TEST_AT(c), server, true)
 
 /* ---- What these macros expand to. Use only the macros. -------------------*/

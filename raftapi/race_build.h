@@ -36,9 +36,9 @@ RAFTLAB_RACE_MARK(raftlab_race_trailing);
 
 #define RAFTLAB_RACE_INLINE(type, name, ...)                                   \
     extern type raftlab_race_##name(__VA_ARGS__) __asm__(#name);               \
-    extern __inline __attribute__((gnu_inline, always_inline, artificial))     \
-    type                                                                       \
-    name(__VA_ARGS__)
+    extern __inline                                                            \
+        __attribute__((gnu_inline, always_inline, artificial)) type            \
+        name(__VA_ARGS__)
 
 #define RAFTLAB_RACE_RETURN(call)                                              \
     struct bytes raftlab_result = raftlab_race_##call;                         \

@@ -200,7 +200,7 @@ void raftlab_set_link(struct raftlab_cluster *cluster, int from, int to,
 
 /* Separate a set of peers, such as RAFTLAB_PEER(0) | RAFTLAB_PEER(3), from the
  * others, in place of any earlier partition. Clerks reach both sides. */
-#define RAFTLAB_PEER(peer) (UINT64_C(1) << ((peer)&63))
+#define RAFTLAB_PEER(peer) (UINT64_C(1) << ((peer) & 63))
 void raftlab_partition(struct raftlab_cluster *cluster, uint64_t side);
 
 /* End the partition. Drops, delays and disconnections go on. */

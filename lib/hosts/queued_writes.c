@@ -19,7 +19,7 @@ struct writes {
     struct waiting {
         uint64_t write;
         struct rc_message message;
-    } * waiting;           /* in order */
+    } *waiting;            /* in order */
     size_t count, applies; /* all of these, and those for RC_APPLY_THREAD */
 };
 

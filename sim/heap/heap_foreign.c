@@ -39,7 +39,7 @@ void heap_foreign_redirect(const struct link_map *map)
 static struct owned {
     void *block;
     UT_hash_handle hh;
-} * owned;
+} *owned;
 
 static struct owned *find(void *block)
 {

@@ -351,9 +351,7 @@ static void rsm_test(struct cluster *c)
 #define GROUPS_OF(role)                                                        \
     {role, .count = 1, .servers = 1, .first_gid = SHARDKV1_FIRST_GID},         \
         {role, .count = 1, .servers = 4, .first_gid = 0x7fff0001},             \
-    {                                                                          \
-        role, .count = 1, .servers = 5, .first_gid = 0x10001                   \
-    }
+        {role, .count = 1, .servers = 5, .first_gid = 0x10001}
 static const struct lab_groups shardkv_groups[] = {
     {ROLE_CTRLER, .count = 1, .servers = 2}, GROUPS_OF(ROLE_SHARDKV), {0}};
 static const struct lab_groups shardkv1_groups[] = {
@@ -410,10 +408,7 @@ WORKLOAD_TEST(TestWorkloadShardKV1, shardkv1_test,
     {                                                                          \
         {first, .count = 1, .servers = 1},                                     \
             {role, .count = 2, .servers = 1, .first_gid = SHARDKV1_FIRST_GID}, \
-            {role, .count = 1, .servers = 7, .first_gid = 0x10001},            \
-        {                                                                      \
-            0                                                                  \
-        }                                                                      \
+            {role, .count = 1, .servers = 7, .first_gid = 0x10001}, {0}        \
     }
 
 WORKLOAD_TEST(TestWorkloadSevenShard, shardkv_test, "a group of seven servers",

@@ -255,10 +255,7 @@ static void moves_test(struct cluster *c, int count)
     (const struct lab_groups[])                                                \
     {                                                                          \
         {ROLE_KVSRV1, 1, 1, .first_gid = 0},                                   \
-            {ROLE_SHARDKV1, count, size, .first_gid = SHARDKV1_FIRST_GID},     \
-        {                                                                      \
-            0                                                                  \
-        }                                                                      \
+            {ROLE_SHARDKV1, count, size, .first_gid = SHARDKV1_FIRST_GID}, {0} \
     }
 
 #define MOVES_TEST(test, title, rivals, count, size, ...)                      \

@@ -17,7 +17,7 @@ enum { BYTES_MOST = 300000 /* of all values, and so of one: S11 */ };
 static struct {
     struct key {
         char text[KEY_BYTES];
-    } * keys;
+    } *keys;
     size_t count;
 } stock;
 

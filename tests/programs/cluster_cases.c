@@ -355,14 +355,8 @@ static int run_own_wiring(int runs)
 
 /* ---- The program --------------------------------------------------------*/
 
-#define RAFT(body)                                                             \
-    {                                                                          \
-#body, raftlab_run_raft, body                                          \
-    }
-#define KV(body)                                                               \
-    {                                                                          \
-#body, raftlab_run_kv, body                                            \
-    }
+#define RAFT(body) {#body, raftlab_run_raft, body}
+#define KV(body)   {#body, raftlab_run_kv, body}
 
 static const struct test_case {
     const char *name;

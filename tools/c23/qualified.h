@@ -4,7 +4,7 @@
  */
 #ifndef C23_QUALIFIED
 #define C23_QUALIFIED(p, type, call)                                           \
-    _Generic(1 ? (p) : (void *)(p), const void *                               \
-             : (const type *)(call), default                                   \
-             : (call))
+    _Generic(1 ? (p) : (void *)(p),                                            \
+        const void *: (const type *)(call),                                    \
+        default: (call))
 #endif

@@ -17,7 +17,7 @@ static struct stale {
     uint64_t number;
     sim_ns since, most, gap;
     size_t told;
-} * waiting;
+} *waiting;
 
 static sim_ns last_arrival;
 static struct sim_mutex mutex;

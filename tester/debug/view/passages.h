@@ -30,7 +30,7 @@ struct passages {
     struct passage {
         enum passage_kind kind;
         size_t begin; /* in the text; it ends where the next one begins */
-    } * at;
+    } *at;
 };
 
 /* What one thread did between two waits. Times are virtual microseconds. */

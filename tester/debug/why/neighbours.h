@@ -11,7 +11,7 @@ struct neighbours {
     struct neighbour {
         const struct lab_test *test;
         bool is_earlier; /* than the failing one, in the lab's order */
-    } * at; /* the nearest in that order first; the caller frees them */
+    } *at; /* the nearest in that order first; the caller frees them */
 };
 
 /* The other tests of the same lab that a solution with these roles can run.

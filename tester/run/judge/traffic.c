@@ -29,7 +29,7 @@ static struct traffic {
     size_t value_count;
     bool has_pair[256][256];
     struct unexplained_value first;
-} * traffic;
+} *traffic;
 
 /* Note the pairs of adjacent bytes, and count those that no value of the run
  * has had. Repetitions add none, so compression cannot save on them. */

@@ -17,7 +17,7 @@ struct cxx_functions {
     struct span {
         Dwarf_Addr low, high;
         Dwarf_Die function;
-    } * spans;
+    } *spans;
     size_t count;
 };
 

@@ -37,7 +37,7 @@ static void compute_in_floating_point(void)
                           int) __asm__("__atomic_sub_fetch_" #size);           \
     static void try_size_##size(void)                                          \
     {                                                                          \
-        type cells[] = {5, 7}, most = (type)-1;                                \
+        type cells[] = {5, 7}, most = (type) - 1;                              \
         assert(exchange_##size(cells, most, __ATOMIC_SEQ_CST) == 5);           \
         assert(fetch_add_##size(cells, 3, __ATOMIC_SEQ_CST) == most);          \
         assert(load_##size(cells, __ATOMIC_SEQ_CST) == 2);                     \

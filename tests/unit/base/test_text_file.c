@@ -10,10 +10,7 @@
 #include "base/text_file.h"
 #include "tests/support/suites.h"
 
-#define CASE(raw, text)                                                        \
-    {                                                                          \
-        raw, text, sizeof(raw) - 1, sizeof(text) - 1                           \
-    }
+#define CASE(raw, text) {raw, text, sizeof(raw) - 1, sizeof(text) - 1}
 
 static const struct {
     const char *raw, *text;

@@ -31,7 +31,7 @@ static struct inode {
     struct inode *next;
     char *name; /* NULL: it was replaced */
     struct bytes data;
-} * inodes;
+} *inodes;
 
 static struct inode *find(const char *name)
 {

@@ -14,11 +14,8 @@ struct shape {
     const char *start;
     size_t start_size, filling;
 };
-#define SHAPE(literal, filling)                                                \
-    {                                                                          \
-        literal, sizeof(literal) - 1, filling                                  \
-    }
-#define TEXT_OF(literal) SHAPE(literal, 0)
+#define SHAPE(literal, filling) {literal, sizeof(literal) - 1, filling}
+#define TEXT_OF(literal)        SHAPE(literal, 0)
 
 /* Each sample has one peculiarity, which a failure names. The first has none,
  * so a service that loses everything is not told to look for zero bytes. The

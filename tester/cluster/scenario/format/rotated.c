@@ -16,7 +16,7 @@ static struct copy {
     int rotation;
     struct scenario scenario;
     struct copy *next;
-} * copies;
+} *copies;
 
 static bool follows(const char *text, size_t at, const char *words)
 {

@@ -13,7 +13,7 @@
 
 #define SECRET "'secret': 'known to the staff alone'"
 #define PARTS  "'A': ['$a'], 'B': [{'test': '$b', 'visibility': 'hidden'}]"
-#define HASH   "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+#define HASH "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 
 static struct digest kept_hash;
 static char kept_path[128];

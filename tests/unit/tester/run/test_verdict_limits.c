@@ -16,9 +16,7 @@ struct member {
 };
 
 #define MEMBER(name)                                                           \
-    {                                                                          \
-#name, offsetof(struct verdict, name), sizeof(shared.name)             \
-    }
+    {#name, offsetof(struct verdict, name), sizeof(shared.name)}
 
 /* Only the elements that a count includes are checked. */
 static void begin_verdict(void)

@@ -351,6 +351,26 @@ const char *course_lab(struct course *course, const char *wanted)
     return count == 1 ? found : NULL;
 }
 
+bool course_give_dialect(const struct course *course, const char *lab,
+                         struct rubric *rubric)
+{
+    enum dialect dialect = dialect_recorded(course->top);
+    const json_t *top = json_array_get(rubric->documents, 0);
+    if (json_is_string(json_object_get(top, "std")) &&
+        rubric->dialect != dialect) {
+        snprintf(rubric->error, sizeof(rubric->error),
+                 "%s: .labs.%s: its rubric has \"std\": \"%s\", but the "
+                 "course's dialect is %s; remove that member from the rubric, "
+                 "or give the course the same",
+                 course->path, lab, dialect_words[rubric->dialect],
+                 dialect_words[dialect]);
+        return false;
+    }
+
+    rubric->dialect = dialect;
+    return true;
+}
+
 char *course_key(const char *folder)
 {
     struct stat status;

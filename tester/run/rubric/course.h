@@ -53,6 +53,11 @@ json_t *course_description(struct course *course, const char *lab);
 bool course_rubric(const struct course *course, const char *lab,
                    struct rubric *rubric);
 
+/* For course_rubric(): labs are compiled together, so each gets the course's
+ * dialect. False: the rubric names another, and its error says so. */
+[[nodiscard]] bool course_give_dialect(const struct course *course,
+                                       const char *lab, struct rubric *rubric);
+
 /* For course_rubric(): take out of a built-in document the parts that the
  * course's `changes` to them hide, and note its rows in the rubric. */
 void course_hide_parts(json_t *top, const json_t *changes,

@@ -434,27 +434,6 @@ static void begin_rubric(const struct course *course, struct rubric *rubric)
              member_text(course->top, "zone"));
 }
 
-/* Labs are compiled together, so a course has one dialect for all of them. */
-static bool give_dialect(const struct course *course, const char *lab,
-                         struct rubric *rubric)
-{
-    enum dialect dialect = dialect_recorded(course->top);
-    const json_t *top = json_array_get(rubric->documents, 0);
-    if (json_is_string(json_object_get(top, "std")) &&
-        rubric->dialect != dialect) {
-        snprintf(rubric->error, sizeof(rubric->error),
-                 "%s: .labs.%s: its rubric has \"std\": \"%s\", but the "
-                 "course's dialect is %s; remove that member from the rubric, "
-                 "or give the course the same",
-                 course->path, lab, dialect_words[rubric->dialect],
-                 dialect_words[dialect]);
-        return false;
-    }
-
-    rubric->dialect = dialect;
-    return true;
-}
-
 /* A lab's own file is checked first, so that its mistakes are reported under
  * its path. It is no part of the program, so new points leave the build as it
  * was. The caller releases *without_points, which is that of the file. NULL:
@@ -502,7 +481,7 @@ static bool read_changed(const struct course *course, const char *lab,
     }
     bool read = change_file(&c, top, changes) &&
                 rubric_add_json(rubric, course->path, place, top) &&
-                give_dialect(course, lab, rubric) && change_tests(&c) &&
+                course_give_dialect(course, lab, rubric) && change_tests(&c) &&
                 remove_parts(&c) && share_totals(&c);
     json_object_update_existing(rubric->without_points, in_file);
     json_decref(in_file);
@@ -606,8 +585,8 @@ bool course_rubric(const struct course *course, const char *lab,
     if (json_is_string(changes)) {
         char *path = path_in(course, json_string_value(changes));
         rubric->lab = lab;
-        read =
-            rubric_add_file(rubric, path) && give_dialect(course, lab, rubric);
+        read = rubric_add_file(rubric, path) &&
+               course_give_dialect(course, lab, rubric);
         free(path);
     } else {
         read = read_changed(course, lab, changes, rubric);

@@ -28,7 +28,7 @@ find "$top" -name '*.ko.xz' -exec xz -d {} +
 # ---- The shared folder ----
 
 mkdir "$scratch/shared"
-build/plain/raftlab handout "$scratch/shared/handout" --labs raft --tests 2A --machines native >/dev/null
+build/plain/raftlab handout "$scratch/shared/handout" --labs raft --tests 2A --std c11 --machines native >/dev/null
 user=$UID
 if [ $user = 0 ]; then
     user=1000

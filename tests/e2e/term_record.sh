@@ -476,8 +476,10 @@ no_graded_upload_vanishes_unless_it_is_withdrawn() {
 a_students_own_archive_is_no_download() {
     thorough || return
     settle 'del(.parts[].deadline)' raft.json
-    mkdir -p staff/uploads/2A/bo && cp "$scratch/raft.c" staff/uploads/2A/bo && zip -qj staff/uploads/2A/ada.zip "$scratch/raft.c"
+    mkdir -p staff/uploads/2A/bo && cp "$scratch/raft.c" staff/uploads/2A/bo && echo notes >notes.txt
+    zip -qj staff/uploads/2A/ada.zip "$scratch/raft.c" notes.txt
     shows 0 '30 of 30 +graded +ada' term staff
+    has_no 'ignored, as no submission'
     has '30 of 30 +graded +bo'
 }
 

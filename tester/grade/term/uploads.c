@@ -9,6 +9,7 @@
 #include "tester/grade/class/download.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/upload_tree.h"
+#include "tester/grade/remarks.h"
 #include "tester/run/intake/labs.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/append.h"
@@ -119,10 +120,15 @@ static bool take_entry(struct reading *r, const char *entry, bool is_alone)
 {
     char *path = text_of("%s/%s", r->due->uploads, entry);
     bool is_tried = may_be_download(path, is_alone);
+    json_auto_t *remarks = json_copy(remarks_all());
     bool ok = !is_tried || read_download(r, path, NULL);
 
     if (is_tried && ok && is_one_upload(r, &r->downloads[r->count - 1])) {
         roster_free(&r->downloads[--r->count]);
+
+        /* What the trial has said of its files does not hold for an upload. */
+        json_array_clear(remarks_all());
+        json_array_extend(remarks_all(), remarks);
     } else if (is_tried && ok) {
         json_object_set_new_nocheck(r->taken, entry, json_true());
         char **scores = &r->uploads->tables[TABLE_SCORES];

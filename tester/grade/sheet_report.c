@@ -261,7 +261,7 @@ static void add_standing(const struct sheet *sheet, json_t *report)
     }
 
     int days = standing_late_days(standing, sheet->rubric);
-    if (days != NO_LATE_DAYS) {
+    if (days != NO_LATE_DAYS && !member_flag(standing, "members_differ")) {
         member_set_number(report, "late_days_used",
                           days - sheet->late_days_left);
         member_set_number(report, "late_days_left", sheet->late_days_left);

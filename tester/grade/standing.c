@@ -148,7 +148,8 @@ static json_t *listed_corrections(const json_t *standing)
 void standing_correct_with(const json_t *standing, json_t *report,
                            double of_unsettled)
 {
-    members_copy(report, standing, (const char *[]){"difference", NULL});
+    members_copy(report, standing,
+                 (const char *[]){"difference", "members_differ", NULL});
     if (!json_object_get(standing, "corrections")) {
         return;
     }

@@ -27,6 +27,7 @@ enum { NO_LATE_DAYS = -1 };
  *                  "accept". It may have a "part". Its set of "tests" says what
  *                  a score replaces; without one, that is the part and what is
  *                  due with it, as before 0.10
+ *     members_differ  it is a team's, and each member has another
  *     difference   what the person's sum has from term/conversion.h
  */
 

@@ -202,8 +202,13 @@ each_member_of_a_late_team_spends_their_own_days_and_reads_their_own_feedback() 
     has 'no comments'
     has_no 'absent from the review'
 
+    expect 0 '^raftlab: 22 of 30' cat staff/grades/2B/reports/*/student/feedback.txt
+    has "this is the team's report"
+    has_no 'absent from the review|free late days'
+
+    shows 0 '^confirmed' appeal staff/grades/2B/reports/*/student/report.json --course staff
     shows 0 '^confirmed' appeal 'staff/grades/2B/people/Ada Ash_11/report.json' --course staff
-    has '^score: 27 there, 27 here'
+    has '^tests: the same; the score of 27 has the free days and corrections of Ada Ash alone'
 }
 
 whoever_skips_a_deadline_has_no_score_there() {

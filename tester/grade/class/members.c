@@ -131,6 +131,19 @@ static json_t *standing_alone(const struct rubric *rubric,
     return alone;
 }
 
+/* The team's report then has the lateness of the member with the fewest free
+ * days, and says that it is nobody's own. */
+static void set_apart(const struct person *person, json_t *of_team)
+{
+    int fewest = (int)member_number(of_team, "late_days");
+    int own = (int)member_number(person->alone, "late_days");
+    if (json_object_get(person->alone, "late_days") &&
+        (!member_flag(of_team, "members_differ") || own < fewest)) {
+        member_set_number(of_team, "late_days", own);
+    }
+    json_object_set_new(of_team, "members_differ", json_true());
+}
+
 /* Usually all members of a team fare alike, and one report then serves them
  * all. A batch hashes the team's standing without that. */
 static void share_equal_standings(const struct roster *roster)
@@ -149,11 +162,24 @@ static void share_equal_standings(const struct roster *roster)
 
     for (size_t i = 0; i < roster->people_count; i++) {
         struct person *person = roster->people[i];
-        if (person->alone &&
-            json_is_object(json_object_get(shared, person->student->name))) {
+        if (!person->student || person->is_team) {
+            continue;
+        }
+
+        if (json_is_null(json_object_get(shared, person->student->name))) {
+            if (!person->alone) {
+                person->alone = json_deep_copy(person->student->standing);
+            }
+        } else if (person->alone) {
             json_decref(person->student->standing);
             person->student->standing = person->alone;
             person->alone = NULL;
+        }
+    }
+
+    for (size_t i = 0; i < roster->people_count; i++) {
+        if (roster->people[i]->alone) {
+            set_apart(roster->people[i], roster->people[i]->student->standing);
         }
     }
 }
@@ -190,10 +216,8 @@ json_t *members_report(const struct rubric *rubric, const struct person *person,
                        const json_t *of_team)
 {
     static const char *const by_standing[] = {
-        "score",       "score_before_corrections",
-        "corrections", "safety_cap",
-        "difference",  "seal",
-        NULL};
+        "score",      "score_before_corrections", "corrections", "safety_cap",
+        "difference", "members_differ",           "seal",        NULL};
     LAB_ASSERT(person->alone);
 
     json_t *report = json_copy((json_t *)of_team);

@@ -159,7 +159,7 @@ RECORD(nothing, BOOL(unused));
     {                                                                          \
         struct args out = to_##args(event->message);                           \
         struct nothing in = {0};                                               \
-        call_##name(rf->config.peers[event->to], &out, &in);                   \
+        (void)call_##name(rf->config.peers[event->to], &out, &in);             \
     }                                                                          \
     struct args
 #else

@@ -211,6 +211,13 @@ each_member_of_a_late_team_spends_their_own_days_and_reads_their_own_feedback() 
     has '^tests: the same; the score of 27 has the free days and corrections of Ada Ash alone'
 }
 
+a_teams_name_gives_the_time_of_a_members_upload() {
+    put 2A/teams.csv name,team cy,red di,red
+    put 2A/times.csv name,submitted 'red,2027-02-06 10:00'
+    cp "$scratch/raft.c" staff/uploads/2A/cy.c
+    name=2A grades '24/0 24/0'
+}
+
 whoever_skips_a_deadline_has_no_score_there() {
     mkdir -p staff/uploads/2{A,B} && tee staff/uploads/{2A/bo,2A/ada,2B/ada}.c <"$scratch/raft.c" >/dev/null
     put 2A/times.csv name,submitted {ada,bo}',on time' cy,
@@ -224,6 +231,8 @@ whoever_skips_a_deadline_has_no_score_there() {
     name=2B grades '30/3 5/3 /3'
     sums '60\|34\|12'
 
+    decide 'bo,2B,,5,,,on paper'
+    shows 2 'bo has handed in nothing for 2B, so there is no score to add points to' term staff
     decide 'bo,2B,,,5,,too late,2A'
     shows 2 'no test of part 2A earns points at 2B' term staff
 }
@@ -240,6 +249,7 @@ a_course_without_the_key_imports_sums() {
     settle 'del(.scores)'
     shows 0 '^import staff/grades/2B/gradebook.csv$' term staff
     has_no 'has changed'
+    has "2B/gradebook.csv has the lab's sums so far"
     sheet_says 2B '54 30'
     holds 'the table is the same' cmp before.csv staff/grades/term.csv
 }
@@ -334,6 +344,17 @@ an_extension_covers_its_own_deadline_unless_it_names_all() {
     decide 'Ada Ash,2A,2,,,,,all' && grades '30/ 30/'
     printf '%s\n' 'name,deadline,until,late days' 'Ada Ash,2A,,3' 'Eve Elm,2A,2027-02-15 23:59' >staff/decisions.csv
     grades '27/0 30/'
+}
+
+a_row_never_waits_for_a_deadline_that_others_replace() {
+    settle '.parts += [{name: "strict", tests: [{needs: "2A", test: "TestStrictRefusedVote", points: 4}]}]' raft.json
+    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    grades 34/3
+
+    decide 'Ada Ash,raft,2,,,,illness,all'
+    rejects 'decisions.csv:2: raft is graded in parts; under deadline, name one such as 2A' term staff
+    decide 'Ada Ash,strict,,1,,,appeal'
+    rejects 'decisions.csv:2: strict is no deadline' term staff
 }
 
 a_row_for_a_part_applies_within_a_larger_deadline() {

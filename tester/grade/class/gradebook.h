@@ -14,6 +14,7 @@ struct gradebook {
     size_t column;      /* for the scores */
     double maximum;     /* of that column; 0: unknown */
     double max_score;   /* of what is entered; the caller sets it */
+    bool has_sums;      /* those of a lab so far; likewise */
     bool has_decimal_comma;
     char **scores;   /* for each row, the text of its new score, or NULL */
     size_t replaced; /* scores that were there before, and differ */

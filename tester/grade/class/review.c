@@ -186,8 +186,9 @@ static void review_gradebook(const struct gradebook *book, const char *out)
     double max_score = book->max_score;
     char *column =
         table_cell(&book->table, book->table.first - 1, book->column);
-    char *text = text_of("%s/" OUT_BOOK " has the scores in the column '%s'",
-                         out, column);
+    char *text =
+        text_of("%s/" OUT_BOOK " has the %s in the column '%s'", out,
+                book->has_sums ? "lab's sums so far" : "scores", column);
     if (book->maximum > 0 && book->maximum != max_score) {
         text_add(&text, ", scaled from %.9g to %.9g points", max_score,
                  book->maximum);

@@ -242,6 +242,22 @@ static bool may_enrol(const struct reading *r)
     return r->is_grant && r->tables->is_whole_class && !r->table.is_old;
 }
 
+/* A member who has handed in for the team of this name. */
+static int member_with_upload(const struct roster *roster, const char *name)
+{
+    char *team = matching_folded(name);
+    int found = MATCH_NOBODY;
+    for (size_t i = 0; found == MATCH_NOBODY && i < roster->people_count; i++) {
+        const struct person *person = roster->people[i];
+        if (person->student && person->team &&
+            strcmp(person->team, team) == 0) {
+            found = (int)i;
+        }
+    }
+    free(team);
+    return found;
+}
+
 static bool read_mention(struct reading *r, const struct mention *mention,
                          bool (*read_row)(struct reading *))
 {
@@ -265,6 +281,12 @@ static bool read_mention(struct reading *r, const struct mention *mention,
 
     if (r->identify) {
         r->identify(r, mention->identity, mention->match);
+    } else if (r->person == MATCH_NOBODY && r->tables->roster->is_of_term) {
+        r->person = member_with_upload(r->tables->roster, r->label);
+        r->names_submission = r->person >= 0;
+        if (r->names_submission) {
+            return read_part(r) && read_row(r);
+        }
     }
 
     if (r->person >= 0) {

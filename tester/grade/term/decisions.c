@@ -290,6 +290,28 @@ static bool read_row(struct reading *r)
     return ok;
 }
 
+/* Points alone would be lost, since there is no score to add them to. */
+static bool has_score_for_points(const struct term *term, const struct due *due,
+                                 const struct person *person)
+{
+    const json_t *correction, *standing = roster_own_standing(person);
+    bool has_points = false, has_score = person->student || person->is_team;
+    for (size_t i = 0; (correction = member_at(standing, "corrections", i));
+         i++) {
+        has_points |= json_object_get(correction, "points") != NULL;
+        has_score |= json_object_get(correction, "score") != NULL;
+    }
+
+    if (has_points && !has_score) {
+        complain(
+            "%s: %s has handed in nothing for %s, so there is no score to "
+            "add points to; put the number under score, or remove that row",
+            term->decisions, person->name, due->name);
+        return false;
+    }
+    return true;
+}
+
 bool decisions_read(const struct term *term, const struct due *due,
                     const struct staff_tables *tables, size_t page,
                     struct grants *grants)
@@ -320,5 +342,12 @@ bool decisions_read(const struct term *term, const struct due *due,
         reading_end(r, reading_rows(r, read_row) && reading_knows_all(r)) &&
         corrections_apply(corrections);
     addressees_free(&deciding.addressees);
+
+    /* In 0.10, such points were added to the score of the deadline before. */
+    const struct roster *roster = tables->roster;
+    for (size_t i = 0; ok && !due_is_converted(due) && i < roster->people_count;
+         i++) {
+        ok = has_score_for_points(term, due, roster->people[i]);
+    }
     return ok;
 }

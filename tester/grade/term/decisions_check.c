@@ -2,9 +2,11 @@
  * Layer: tester/grade/term. See decisions.h. */
 #include "tester/grade/term/decisions.h"
 
+#include <strings.h>
 #include <sys/stat.h>
 
 #include "tester/grade/class/staff_rows.h"
+#include "tester/grade/term/conversion.h"
 #include "tester/grade/term/owners.h"
 #include "tester/util/text.h"
 
@@ -63,6 +65,46 @@ static bool check_headings(const struct table *table)
     return ok;
 }
 
+static bool is_for_whole_lab(const struct table *table, size_t row)
+{
+    int column = table_column(table, "part");
+    char *part = column < 0 ? NULL : table_cell(table, row, (size_t)column);
+    bool is = (part && strcasecmp(part, DECISIONS_ALL) == 0) ||
+              decisions_have_cell(table, row, HEADINGS_OF_LATE_DAYS);
+    free(part);
+    return is;
+}
+
+/* A row must not wait for a folder while the deadlines that it concerns are
+ * graded without it. A conversion comes first, so that the edit counts. */
+static bool may_wait(const struct term *term, const struct table *table,
+                     size_t row, const struct due *named)
+{
+    for (const struct due *due = term->dues;
+         !conversion_is_pending(term) && due < term->dues + term->count;
+         due++) {
+        if (due->lab != named->lab || !due_is_graded(due)) {
+            continue;
+        }
+
+        if (is_for_whole_lab(table, row) && !named->part) {
+            return table_complain(table, row,
+                                  "%s is graded in parts; under deadline, name "
+                                  "one such as %s, and the row holds for the "
+                                  "whole lab",
+                                  named->lab, due->name);
+        }
+        if (named->part && due_has_part(due, named->part)) {
+            return table_complain(table, row,
+                                  "%s is no deadline, since others have graded "
+                                  "its tests; name one such as %s, and put %s "
+                                  "into a column part",
+                                  named->name, due->name, named->part);
+        }
+    }
+    return true;
+}
+
 /* `waiting` counts the rows of each deadline that has no uploads yet. */
 static bool check_row(const struct term *term, const struct table *table,
                       size_t row, json_t *waiting)
@@ -76,18 +118,20 @@ static bool check_row(const struct term *term, const struct table *table,
     char *name =
         table_cell(table, row, (size_t)table_column(table, "deadline"));
     const struct due *due = term_find(term, name);
+    bool ok = due != NULL;
     if (!due) {
         char *advice = term_names_advice(term);
         table_complain(table, row, "there is no deadline '%s'; %s", name,
                        advice);
         free(advice);
     } else if (!owner_of_part(term, due)) {
+        ok = may_wait(term, table, row, due);
         member_set_number(waiting, due->name,
                           member_number(waiting, due->name) + 1);
     }
     free(name);
 
-    return due &&
+    return ok &&
            (decisions_have_cell(table, row,
                                 HEADINGS_OF_GRANTS " " HEADINGS_OF_AMOUNTS) ||
             table_complain(table, row,

@@ -166,6 +166,7 @@ static size_t add_up(const struct lab *lab, size_t page)
     struct records *records = &lab->classes[page].records;
     bool has_sums = term_has_sums(lab->term);
     bool is_converted = due_is_converted(scorebook->pages[page].due);
+    records->book.has_sums = has_sums && page > lab->first;
     records->book.max_score =
         has_sums ? scorebook_maximum(scorebook, page) : tally->max_score;
 

@@ -467,8 +467,8 @@ START_TEST(a_prerequisite_opens_its_gate_for_no_points_and_no_cap)
     static const struct example examples[] = {
         {"it passes", "pppp pppp pppp", "'score': 25, 'max_score': 25",
          .top = CAPS},
-        {"it breaks a safety rule", "pppu X pppp",
-         "'score': 5, 'max_score': 25, 'cap': null", .top = CAPS},
+        {"it breaks a safety rule", "pppu pppp pppp",
+         "'score': 25, 'safety_cap': null", .top = CAPS},
         {"it is never late", "pppp pppp pppp",
          "'score': 12.5, 'tests': [{'late_share': null}, {}, {}]", DUE,
          .standing = TWO_DAYS_LATE},

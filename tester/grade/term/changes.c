@@ -83,10 +83,11 @@ static void compare(const struct scorebook *scorebook, struct person_at who,
     const struct person *person = batch->records->roster.people[who.index];
     struct result *result = &tally->results[who.index];
     double was = old ? old->told : NO_POINTS;
-    list_change(batch, (struct change){tally, who.index, was, result->score,
-                                       difference_of(scorebook, who),
-                                       has_points(was) && old->has_upload &&
-                                           person->student && !person->alone});
+    list_change(batch,
+                (struct change){tally, who.index, was, result->score,
+                                difference_of(scorebook, who),
+                                old && has_points(was) && old->has_upload &&
+                                    person->student && !person->alone});
 
     /* A full disk settles nothing, so the next score is compared with the one
      * from before it. */

@@ -72,8 +72,8 @@ UNNAMED = [
 READ = {"--impl", "--lines-impl", "--race-impl", "--course", "--rubric", "--rubrics", "--branch",
         "--extensions", "--corrections", "--seal", "--other", "--again", "--class", "--gradebook", "--batch",
         "--base", "--known", "--patch", "--submitted", "--spare"}
-NO_FILES = re.compile(r"[NKS]|A,B,\.\.\.|DEADLINE|FORMAT|HEX|HOW|KINDS|LAB|LIST|MIB|NAMES?|ORDER|POLICY|STEPS|TEXT|TIME|TOPICS|VALUE"
-                      r"|WHICH|ZONE|.*@WHEN")
+NO_FILES = re.compile(r"[NKS]|A,B,\.\.\.|DEADLINE|FORMAT|HEX|HOW|KINDS|LAB|LIST|MIB|NAMES?|ORDER|PARTS|POLICY|STD|STEPS|TEXT|TIME"
+                      r"|TOPICS|VALUE|WHICH|ZONE|.*@WHEN")
 # The stages on grading and the stage cluster test these folders.
 OTHER_FOLDERS = {("grade", "-o"), ("batch", "-o"), ("cluster", "--dir")}
 EXPLAINS = [["test", *FAILING], ["run", *FAILING]]

@@ -37,7 +37,7 @@ static const struct variation {
     {"seed", "2", .effects = ALL},
     {"secret", "'known to the staff alone'", .effects = HASH | RUNS},
     {"files", "'raft.c'", .effects = HASH | WARNING},
-    {"std", "'c23'", .effects = HASH | WARNING},
+    {"std", "'c23'", .effects = ALL},
     {"stopped_tests", "3", .effects = HASH | WARNING},
     {"safety_cap", "0.5", .effects = HASH | WARNING},
     {"cap_crashes", "true", .effects = HASH | WARNING},

@@ -473,7 +473,8 @@ START_TEST(a_prerequisite_opens_its_gate_for_no_points_and_no_cap)
          "'score': 12.5, 'tests': [{'late_share': null}, {}, {}]", DUE,
          .standing = TWO_DAYS_LATE},
     };
-    CHECK_ALL("'A': [{'test': '$a', 'points': 75, 'prerequisite': true}],"
+    CHECK_ALL("'A': [{'test': '$a', 'points': 75, 'gate': '*',"
+              "'prerequisite': true}],"
               "'B': [{'test': '$b', 'needs': 'A', 'points': 20}],"
               "'C': [{'test': '$c', 'points': 5}]",
               examples);

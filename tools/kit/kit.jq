@@ -51,9 +51,12 @@ def practice: del(.files, .late_days, .grace_minutes) | map_rows(del(.deadline, 
 
 # What a program needs of a lab's description, with only the steps that name some of these
 # words. A section of the text is left out if none of its graded tests remains. An empty object
-# takes the place of each other step, so that the tasks keep the numbers of the text.
-def public_description($words):
-    {name, place, hashes, parts} + (if .built_in then {needs, skeleton, built_in} else {} end)
+# takes the place of each other step, so that the tasks keep the numbers of the text. The name
+# of a course's own part may be a secret, unless it is among the public parts.
+def public_description($words; $parts):
+    {name, place, hashes}
+    + (if .built_in then {parts, needs, skeleton, built_in}
+       else {parts: ([.parts[]? | select(among($parts))] | if . == [] then null else . end)} end)
     + (if .steps then {steps: (.steps
         | map({name, section, at, seeds, tests: [.tests[] | select(among($words))]})
         | map(select(any(.tests[]; startswith("TestStep") | not)).section) as $open

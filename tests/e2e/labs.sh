@@ -25,7 +25,7 @@ done
 
 # A handout that hides all steps of a lab must not describe it with an empty list.
 expect 0 '^\{"name":"abd"\}$' jq -cn -L "$root/tools/kit" \
-    'include "kit"; {name: "abd", steps: [{name: "all", tests: ["hard"]}]} | public_description(["basic"])'
+    'include "kit"; {name: "abd", steps: [{name: "all", tests: ["hard"]}]} | public_description(["basic"]; [])'
 
 # A lab that names no parts has those of its rubric, as the course has changed it.
 cp -R "$cases/course" parts

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
-# covers: base/*.h labapi labrpc/labrpc.h raftapi/*.h* raftapi/cxx raft kvraft course/labs course/new-*
+# covers: base/*.h labapi labrpc/labrpc.h raftapi/*.h* raftapi/cxx raft kvraft course/labs course/new-lab course/new-protocol
 #
 # The public headers, the skeletons and the references are valid in both dialects, also for the
 # oldest gcc on this machine, and each of these compilers objects to a student's usual slips.

@@ -50,7 +50,8 @@ cat >staff/course.json <<'END'
   "parts": {
     "2A": {"deadline": "2027-02-01T23:59:00-05:00", "tests": [
       {"test": "TestInitialElection2A", "points": 4}, {"test": "TestReElection2A", "points": 6}]},
-    "2B": {"deadline": "2027-02-15T23:59:00-05:00", "tests": [{"test": "TestBasicAgree2B", "points": 20}]},
+    "2B": {"deadline": "2027-02-15T23:59:00-05:00", "tests": [
+      {"test": "TestBasicAgree2B", "points": 20}, {"test": "TestManyElections2A", "points": 0}]},
     "2C": {"deadline": "2027-03-12T23:59:00-05:00", "tests": [{"test": "TestPersist12C", "points": 10}]},
     "2D": null, "contract": null, "strict": null, "swarm": null, "races": null, "search": null,
     "ours": {"needs": "2B", "points": 0, "visibility": "hidden", "tests": [{"scenario": "hidden/behind.json"}]}}}}}
@@ -59,7 +60,7 @@ cp "$root/tests/data/course/hidden/behind.json" staff/hidden
 cp -R "$root/tests/data/course/students/raft" staff/students
 shows 0 '^this machine can grade' selftest --course staff
 
-shows 0 '^raft: 4 of 5 tests, 40 of 40 points' handout handout --course staff
+shows 0 '^raft: 5 of 6 tests, 40 of 40 points' handout handout --course staff
 has '^Warning: --other does not name'
 expect 0 '^# Raft, our way' cat handout/raft/README.md
 ! grep -rlE 'behind\.json|short log loses|same seeds in every|2027-02-1[56]|body_TestBackup2B' handout >"$out"
@@ -99,8 +100,8 @@ thorough || facts_exit
 
 # ---- The autograder. tests/e2e/autograder.sh runs its scripts as the platforms do. ----
 
-shows 0 '^gradescope, raft: 5 of 5 tests' autograder autograder --course staff
-has '^classroom50, raft: 4 of 5 tests'
+shows 0 '^gradescope, raft: 6 of 6 tests' autograder autograder --course staff
+has '^classroom50, raft: 5 of 6 tests'
 "${user[@]}" unzip -q autograder/gradescope.zip -d platform
 upload=(--impl handout/raft/handin/raft.zip --submitted 2027-02-01T12:00:00Z)
 expect 0 '^total +40 of +40 ' "${user[@]}" platform/raftlab/raftlab grade "${upload[@]}" \
@@ -123,7 +124,7 @@ has 'the sum of Xia Xylia.* is withheld: no score yet for 2A'
 holds 'the scores for 2B' "$course" check_book moodle.csv staff/grades/2B/gradebook.csv Grade 4 1
 holds 'the second deadline has seeds of its own' is_true_of_list 'map([.tests[0].runs[].seed]) | .[0] - .[1] == .[0] and all(length > 0)' \
     staff/grades/2A/reports/birchbo_*/report.json 'staff/grades/2B/reports/Bo Birch_129/report.json'
-json_has 'staff/grades/2B/reports/Bo Birch_129/report.json' '.tests[1] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
+json_has 'staff/grades/2B/reports/Bo Birch_129/report.json' '.tests[2] | [.name, .runs[].verdict] == ["behind.json", "pass"]'
 ! grep -rlE 'behind\.json|short log loses' staff/grades/2B/reports/*/student >"$out"
 fact 'the hidden scenario has run, and no student is shown it' $?
 expect 0 '3 days after the deadline, 2027-02-15T23:59:00-05:00, of which 1 is free: 20 % off' \
@@ -157,7 +158,7 @@ holds 'the published report is kept' is_true '.score == 20' 'staff/record/2B/ear
 sed -i 's/"grace_minutes": 15/"grace_minutes": 16/' staff/course.json
 shows 2 '^the score of Lou Larch.* has changed from 27 to 30' term staff
 cp staff/grades/2B/grades.csv "$out"
-has '^Ada Ash_130,graded,28,30,30,0,0,-2,corrected: copied a helper,Ada Ash,130,2027-02-16T03:59:00Z,1'
+has '^Ada Ash_130,graded,28,30,30,0,0,-2,0,0,corrected: copied a helper,Ada Ash,130,2027-02-16T03:59:00Z,1'
 has '^Zeke Zelkova_105,refused,25,'
 has "^'=Wes"
 shows 2 '^0 graded, 36 kept' term staff

@@ -261,7 +261,7 @@ each_member_of_an_old_team_gets_their_own_row_of_the_grade_book() {
     printf '%s\n' submission,name,email,Lab 'ada,Ada Ash,ada@example.edu,28' 'cy,Cy Cedar,cy@example.edu,30' \
         bob,bob,bob@example.edu,24 >2A/gradebook.csv
     printf '%s\n' email,points,reason ada@example.edu,-2,style >2A/corrections.csv
-    edit_batch 2A '.command.options += [["--gradebook", "book.csv"], ["--column", "Lab"]]'
+    edit_batch 2A '.command.options += [["--gradebook", "book.csv"], ["--column", "Lab"]] | .finished.people["ada/Ada Ash"] = 28'
 
     shows 0 '' term staff --import 2A
     holds 'the grade book is the same' diff 2A/gradebook.csv <(tr -d '\r' <staff/grades/2A/gradebook.csv)

@@ -152,10 +152,11 @@ void layout_flatten_library(struct reading *in, struct shape *shape,
         layout_add_leaf(in->layout, shape, &leaf);
         return;
     }
-    if (depth >= NESTING_MAX ||
-        !inner_type(in, type,
-                    wraps ? DW_TAG_member : DW_TAG_template_type_parameter,
-                    &inner)) {
+
+    /* In C++23, g++ 16 describes a vector without its template's parameters. */
+    int tag = wraps ? DW_TAG_member : DW_TAG_template_type_parameter;
+    if (depth >= NESTING_MAX || (!inner_type(in, type, tag, &inner) &&
+                                 !find_value_type(in, type, &inner))) {
         return;
     }
     bool is_vector = die_is_instance(type, "vector<") &&

@@ -189,7 +189,6 @@ several_files_and_other_names_make_no_difference() {
 }
 
 a_vector_shows_its_length() {
-    thorough || return
     needs "${CXX:-c++}" || return
     plant vector-without-check tests/zoo/objects/raft.cpp
     crashes TestFailAgree2B --seed 1

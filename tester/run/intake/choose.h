@@ -14,7 +14,7 @@ struct assignment {
     bool is_warmup, is_full; /* which Raft, if not that of the Raft lab */
     bool checks_races;
     const json_t *files; /* the patterns of the rubric; may be NULL */
-    /* The parts of the labs, such as "2A", in order; NULL ends the list. */
+    /* The parts of the labs, such as "2A"; NULL ends the list. */
     const char *parts[ASSIGNMENT_PARTS_MAX + 1];
     /* The first choice did not compile or load. Now only files that the
      * solution needs join it, and <NAME> may include one of its own headers. */

@@ -68,11 +68,16 @@ static bool is_beside_main(const struct tree *tree, const struct source *source)
  * The result is lowest for that part, and highest if the path names none. */
 static int parts_behind(const struct assignment *assignment, const char *name)
 {
-    int behind = ASSIGNMENT_PARTS_MAX;
-    for (int i = 0; assignment->parts[i]; i++) {
-        behind = name_has_part(name, assignment->parts[i])
-                     ? ASSIGNMENT_PARTS_MAX - 1 - i
-                     : behind;
+    const char *last = NULL;
+    for (const char *const *part = assignment->parts; *part; part++) {
+        if (name_has_part(name, *part) && (!last || strcmp(*part, last) > 0)) {
+            last = *part;
+        }
+    }
+
+    int behind = last ? 0 : ASSIGNMENT_PARTS_MAX;
+    for (const char *const *part = assignment->parts; last && *part; part++) {
+        behind += strcmp(*part, last) > 0;
     }
     return behind;
 }

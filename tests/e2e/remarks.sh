@@ -67,16 +67,12 @@ tee {class,staff/uploads/2A}/{ada,bob,cy}.c staff/uploads/2B/{ada,cy,dee}.c <"$r
 printf '%s\n' name,submitted {ada,bob}',on time' cy,2027-02-02T12:00Z | tee first.csv >staff/uploads/2A/times.csv
 printf '%s\n' name,submitted {ada,cy,dee}',2027-02-15T12:00Z' >staff/uploads/2B/times.csv
 printf '%s\n' name,deadline,days,points,reason cy,2A,2,, bob,2A,,-1,style >staff/decisions.csv
+cp -R ../class/warm staff/uploads/2B/eve && echo eve,2027-02-15T12:00Z >>staff/uploads/2B/times.csv
 
-# Bob's corrected points stay at 2A, and Cy's extension holds.
+# Bob's corrected points stay at 2A, Cy's extension holds, and the staff are told that Eve has sent another lab.
 shows 0 '' term staff
 cp "$out" terminal
-expect 0 '^50 19 50 30$' xargs -a <(tail -n +2 staff/grades/term.csv | cut -d , -f 6)
-
-# Eve's file is another lab's.
-cp ../class/warm/warmup.c staff/uploads/2B/eve.c && echo eve,2027-02-15T12:00Z >>staff/uploads/2B/times.csv
-shows 0 '' term staff
-cp "$out" terminal
+expect 0 '^50 19 50 30 0$' xargs -a <(tail -n +2 staff/grades/term.csv | cut -d , -f 6)
 holds 'a term shows its remarks in all three places' "$root/tests/support/remarks.py" staff/grades/2B terminal eve other-lab
 
 # ---- A batch with the times of two deadlines --------------------------------------------

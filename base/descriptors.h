@@ -3,8 +3,6 @@
 #ifndef BASE_DESCRIPTORS_H
 #define BASE_DESCRIPTORS_H
 
-#include <stdbool.h>
-
 /* Close every descriptor from `first` up, also on kernels without
  * close_range(). Returns false and sets errno if some may still be open. */
 bool descriptors_close_from(int first) __attribute__((warn_unused_result));

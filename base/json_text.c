@@ -2,7 +2,6 @@
  * Layer: base. See json_text.h. */
 #include "base/json_text.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 /* More digits may not fit in the parser's integers. */

@@ -3,7 +3,6 @@
 #ifndef BASE_RECORD_COLUMN_H
 #define BASE_RECORD_COLUMN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The hook borrows `count` values of struct bytes, `stride` bytes apart. If it

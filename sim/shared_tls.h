@@ -7,8 +7,6 @@
 #ifndef SIM_SHARED_TLS_H
 #define SIM_SHARED_TLS_H
 
-#include <stdbool.h>
-
 /* Before a run, at most twice: watch the variables of the executable or shared
  * library that contains this address. */
 void sim_tls_watch(const void *code);

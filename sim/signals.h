@@ -4,7 +4,6 @@
 #define SIM_SIGNALS_H
 
 #include <signal.h>
-#include <stdbool.h>
 
 typedef void (*signal_handler)(int number, siginfo_t *info, void *context);
 

@@ -4,7 +4,6 @@
 #include "sim/turns.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <unistd.h>
 
 #include "base/assert.h"

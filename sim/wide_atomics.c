@@ -9,7 +9,6 @@
  * tests/e2e/atomics.sh checks that no function of libatomic is missing. */
 #include <fenv.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

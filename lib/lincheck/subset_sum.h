@@ -3,7 +3,6 @@
 #ifndef LINCHECK_SUBSET_SUM_H
 #define LINCHECK_SUBSET_SUM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

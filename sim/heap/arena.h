@@ -8,7 +8,6 @@
 #ifndef SIM_HEAP_ARENA_H
 #define SIM_HEAP_ARENA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Blocks above this size have pages of their own. */

@@ -9,7 +9,6 @@
 #ifndef SIM_HEAP_FENCE_H
 #define SIM_HEAP_FENCE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

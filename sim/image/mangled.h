@@ -4,7 +4,6 @@
 #ifndef SIM_IMAGE_MANGLED_H
 #define SIM_IMAGE_MANGLED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Copy a symbol of any origin, cut to `bytes`, which is at least 1. A mangled

@@ -3,7 +3,6 @@
 #ifndef SIM_RACE_LIBRARY_H
 #define SIM_RACE_LIBRARY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The current thread's access to this address conflicts with an earlier one,

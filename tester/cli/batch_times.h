@@ -3,8 +3,6 @@
 #ifndef TESTER_CLI_BATCH_TIMES_H
 #define TESTER_CLI_BATCH_TIMES_H
 
-#include <stdbool.h>
-
 /* `value` is one of --submitted that the batch in the folder had, with the path
  * that its file has now. The command line's times replace it if they are given
  * for the same PART, or both for none, unless the old table also has times for

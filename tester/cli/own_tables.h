@@ -3,8 +3,6 @@
 #ifndef TESTER_CLI_OWN_TABLES_H
 #define TESTER_CLI_OWN_TABLES_H
 
-#include <stdbool.h>
-
 /* First in main(): add the tests, rules, labs and headers that are linked in
  * (labapi/test.h). False: one line says which declaration is wrong. */
 bool own_tables_fill(void);

@@ -8,7 +8,6 @@
 #define TESTER_GRADE_BUDGET_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 enum { BUDGET_LOOK_MS = 1000 };

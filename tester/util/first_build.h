@@ -4,8 +4,6 @@
 #ifndef TESTER_UTIL_FIRST_BUILD_H
 #define TESTER_UTIL_FIRST_BUILD_H
 
-#include <stdbool.h>
-
 /* Are the other labs still to be built? If so, this is a checkout. */
 bool first_build_is_unfinished(void);
 

@@ -5,7 +5,6 @@
 #ifndef TESTER_UTIL_PROCESSES_H
 #define TESTER_UTIL_PROCESSES_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Begin with all zero, and free `at`. */

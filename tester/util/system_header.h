@@ -4,7 +4,6 @@
 #define TESTER_UTIL_SYSTEM_HEADER_H
 
 #include <fnmatch.h>
-#include <stdbool.h>
 
 /* Does this path, as a compiler reports it, name a header of the C library, the
  * compiler or the C++ library? The last two may lie under any prefix. */

@@ -3,7 +3,6 @@
 #ifndef TESTS_SUPPORT_TXN_HISTORY_H
 #define TESTS_SUPPORT_TXN_HISTORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -3,8 +3,6 @@
 #ifndef TESTER_CLUSTER_HARNESS_LABAPI_FAILURES_H
 #define TESTER_CLUSTER_HARNESS_LABAPI_FAILURES_H
 
-#include <stdbool.h>
-
 struct cluster;
 
 /* Would a crash of this server keep the limit? True if the test has none. */

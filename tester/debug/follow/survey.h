@@ -3,8 +3,6 @@
 #ifndef TESTER_DEBUG_FOLLOW_SURVEY_H
 #define TESTER_DEBUG_FOLLOW_SURVEY_H
 
-#include <stdbool.h>
-
 #include "base/bytes.h"
 #include "tester/cluster/harness/steps.h"
 #include "tester/cluster/harness/subject.h"

@@ -3,7 +3,6 @@
 #include "tester/debug/follow/uses.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "tester/util/text.h"

@@ -8,8 +8,6 @@
 #ifndef TESTER_DEBUG_PLAYGROUND_GUARD_H
 #define TESTER_DEBUG_PLAYGROUND_GUARD_H
 
-#include <stdbool.h>
-
 struct token {
     char hex[33];
 };

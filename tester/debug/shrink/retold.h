@@ -3,7 +3,6 @@
 #ifndef TESTER_DEBUG_SHRINK_RETOLD_H
 #define TESTER_DEBUG_SHRINK_RETOLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

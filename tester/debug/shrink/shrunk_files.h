@@ -9,7 +9,6 @@
 #define TESTER_DEBUG_SHRINK_SHRUNK_FILES_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 /* Claim all three (util/outputs.h). False: one line was printed. */
 bool shrunk_files_claim(const char *stem, const char *option);

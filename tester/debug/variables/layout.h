@@ -6,7 +6,6 @@
 #ifndef TESTER_DEBUG_VARIABLES_LAYOUT_H
 #define TESTER_DEBUG_VARIABLES_LAYOUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

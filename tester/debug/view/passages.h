@@ -11,7 +11,6 @@
 #ifndef TESTER_DEBUG_VIEW_PASSAGES_H
 #define TESTER_DEBUG_VIEW_PASSAGES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -8,7 +8,6 @@
 #define TESTER_GRADE_CLASS_IDS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* The most reliable comes first. The last is an id of any system. */
 enum id_kind { ID_EMAIL, ID_STUDENT, ID_LOGIN, ID_GITHUB, ID_OTHER, ID_KINDS };

@@ -5,7 +5,6 @@
 #define TESTER_GRADE_CLASS_ROSTER_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The order matters to download.c, which tries the last one first. From

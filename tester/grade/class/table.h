@@ -5,7 +5,6 @@
 #define TESTER_GRADE_CLASS_TABLE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "tester/grade/class/table_text.h"
 

@@ -3,8 +3,6 @@
 #ifndef TESTER_GRADE_CLASS_TABLE_TEXT_H
 #define TESTER_GRADE_CLASS_TABLE_TEXT_H
 
-#include <stdbool.h>
-
 enum { TABLE_MIB_MAX = 16 };
 
 /* A CSV file, and how to read it. The texts are borrowed. */

@@ -7,7 +7,6 @@
 #define TESTER_GRADE_CLASS_TEACHING_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 /* The recorded stories of the playground, which must lie beside the pages. */

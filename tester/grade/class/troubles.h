@@ -4,7 +4,6 @@
 #define TESTER_GRADE_CLASS_TROUBLES_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Add these objects to the summary of a report:
  *

@@ -6,7 +6,6 @@
 #define TESTER_GRADE_CLASS_WORKFORCE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct workforce {
     size_t count, parallel;

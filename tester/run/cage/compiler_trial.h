@@ -3,8 +3,6 @@
 #ifndef TESTER_RUN_CAGE_COMPILER_TRIAL_H
 #define TESTER_RUN_CAGE_COMPILER_TRIAL_H
 
-#include <stdbool.h>
-
 /* With -fsanitize=thread, these words (blanks between them) and one more, which
  * may be NULL, does it report a struct that is passed by value, and ordinary
  * accesses too? False if it refuses a flag or cannot be run. Waits for it. It

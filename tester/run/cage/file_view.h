@@ -6,7 +6,6 @@
 #ifndef TESTER_RUN_CAGE_FILE_VIEW_H
 #define TESTER_RUN_CAGE_FILE_VIEW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum view_kind {

@@ -5,7 +5,6 @@
 #define TESTER_RUN_CAGE_KERNEL_H
 
 #include <linux/filter.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define MUST_CHECK __attribute__((warn_unused_result))

@@ -16,8 +16,6 @@
 #ifndef TESTER_RUN_CAGE_PRIVATE_COPY_H
 #define TESTER_RUN_CAGE_PRIVATE_COPY_H
 
-#include <stdbool.h>
-
 #include "base/bytes.h"
 
 /* The name of that link. Followed by a path, it names the file's copy. */

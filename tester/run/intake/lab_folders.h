@@ -8,7 +8,6 @@
 #define TESTER_RUN_INTAKE_LAB_FOLDERS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Is this a file that "make handin" has written, or was it unpacked from one
  * in that place? */

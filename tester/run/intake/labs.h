@@ -4,7 +4,6 @@
 #ifndef TESTER_RUN_INTAKE_LABS_H
 #define TESTER_RUN_INTAKE_LABS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tester/cluster/harness/roles.h"

@@ -4,7 +4,6 @@
 #ifndef TESTER_RUN_INTAKE_NAMES_H
 #define TESTER_RUN_INTAKE_NAMES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Turn any name into a relative path that cannot leave its folder. Backslashes

@@ -7,7 +7,6 @@
 #define TESTER_RUN_PROCESS_CXX_FUNCTIONS_H
 
 #include <elfutils/libdw.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct cxx_functions;

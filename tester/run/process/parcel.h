@@ -3,7 +3,6 @@
 #ifndef TESTER_RUN_PROCESS_PARCEL_H
 #define TESTER_RUN_PROCESS_PARCEL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* A descriptor of 0 means none; the second is sent only with the first. */

@@ -6,7 +6,6 @@
 #define TESTER_RUN_RUBRIC_DESCRIPTION_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define DESCRIPTION_FORMAT "raftlab-lab/1"
 #define DESCRIPTION_FILE   "lab.json"

@@ -8,8 +8,6 @@
 #ifndef TESTER_RUN_SETUP_LAB_PROGRAM_H
 #define TESTER_RUN_SETUP_LAB_PROGRAM_H
 
-#include <stdbool.h>
-
 /* If this program's file is called raftlab-LAB, hide the other labs in it. A
  * copy with another name has all of them. Call it before own_begin(). */
 void lab_program_choose(void);

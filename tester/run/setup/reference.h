@@ -3,8 +3,6 @@
 #ifndef TESTER_RUN_SETUP_REFERENCE_H
 #define TESTER_RUN_SETUP_REFERENCE_H
 
-#include <stdbool.h>
-
 /* The path of a reference, which need not exist. The caller frees it. */
 char *reference_path(const char *name, bool race);
 

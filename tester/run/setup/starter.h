@@ -10,7 +10,6 @@
 #define TESTER_RUN_SETUP_STARTER_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "tester/run/cage/dialect.h"
 

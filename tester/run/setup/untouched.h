@@ -3,8 +3,6 @@
 #ifndef TESTER_RUN_SETUP_UNTOUCHED_H
 #define TESTER_RUN_SETUP_UNTOUCHED_H
 
-#include <stdbool.h>
-
 /* Is the working directory a lab's folder whose sources are all skeletons,
  * apart from comments and layout? Their failures need a task, not an
  * explanation. */

@@ -6,7 +6,6 @@
 #ifndef TESTER_CLUSTER_SCENARIO_TIMED_FAULT_VALUES_H
 #define TESTER_CLUSTER_SCENARIO_TIMED_FAULT_VALUES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A share from 0 to 1000, written as 20% or 0.2. */

@@ -5,6 +5,6 @@
 
 /* Close every descriptor from `first` up, also on kernels without
  * close_range(). Returns false and sets errno if some may still be open. */
-bool descriptors_close_from(int first) __attribute__((warn_unused_result));
+[[nodiscard]] bool descriptors_close_from(int first);
 
 #endif

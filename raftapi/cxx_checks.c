@@ -36,8 +36,9 @@ static bool is_member_of(const char *function, const char *type)
     return !type || (found && found < strchr(function, '<'));
 }
 
-_Noreturn void precondition_failed(const char *file, int line,
-                                   const char *function, const char *condition)
+[[noreturn]] void precondition_failed(const char *file, int line,
+                                      const char *function,
+                                      const char *condition)
     WRAPS("_ZSt21__glibcxx_assert_failPKciS0_S0_");
 
 /* All arguments are null if the library was configured to be terse. */
@@ -67,7 +68,7 @@ struct source_location {
     uint32_t line, column;
 };
 
-_Noreturn void missing_return(const struct source_location *function)
+[[noreturn]] void missing_return(const struct source_location *function)
     WRAPS("__ubsan_handle_missing_return");
 
 void missing_return(const struct source_location *function)
@@ -82,11 +83,11 @@ void missing_return(const struct source_location *function)
 
 /* For processors that divide by zero silently, and with --race for the one
  * quotient that overflows. gcc calls the first name, and clang the second. */
-_Noreturn void division_failed(const void *check, uintptr_t dividend,
-                               uintptr_t divisor)
+[[noreturn]] void division_failed(const void *check, uintptr_t dividend,
+                                  uintptr_t divisor)
     WRAPS("__ubsan_handle_divrem_overflow");
-_Noreturn void division_aborts(const void *check, uintptr_t dividend,
-                               uintptr_t divisor)
+[[noreturn]] void division_aborts(const void *check, uintptr_t dividend,
+                                  uintptr_t divisor)
     WRAPS("__ubsan_handle_divrem_overflow_abort");
 
 void division_aborts(const void *check, uintptr_t dividend, uintptr_t divisor)

@@ -97,7 +97,7 @@ static sim_ns next_pause(sim_ns last)
 
 /* Hash the frames of the code under test. A frame pointer addresses that of the
  * caller and the return address. Digests are only compared within a thread. */
-__attribute__((no_sanitize("address"))) static uint64_t
+[[gnu::no_sanitize("address")]] static uint64_t
 stack_digest(const void *caller, const uintptr_t *frame)
 {
     uintptr_t top = (uintptr_t)sched.current->stack + FIBER_STACK_BYTES;

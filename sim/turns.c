@@ -12,7 +12,7 @@
 enum { POLL_US = 200 };
 
 static atomic_uint next_ticket, served;
-static _Thread_local bool has_turn;
+static thread_local bool has_turn;
 static int depth; /* of the calls within that turn */
 
 void sim_turn_begin(void)

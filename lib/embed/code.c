@@ -12,14 +12,13 @@
 #include "tester/util/text.h"
 
 /* Each is defined beside the code that it names: tools/mk/library.mk. */
-extern const char raftlab_inner_reference_raft[] __attribute__((weak));
-extern const char raftlab_inner_reference_kv[] __attribute__((weak));
-extern const char raftlab_inner_unlinked[] __attribute__((weak));
+[[gnu::weak]] extern const char raftlab_inner_reference_raft[];
+[[gnu::weak]] extern const char raftlab_inner_reference_kv[];
+[[gnu::weak]] extern const char raftlab_inner_unlinked[];
 
 static char objection[1024];
 
-__attribute__((format(printf, 1, 2))) static const char *
-object(const char *format, ...)
+[[gnu::format(printf, 1, 2)]] static const char *object(const char *format, ...)
 {
     FORMAT_INTO(objection, format);
     return objection;

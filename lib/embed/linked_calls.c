@@ -11,7 +11,7 @@
 #include "sim/real/libc.h"
 #include "sim/sim.h"
 
-#define WEAK __attribute__((weak))
+#define WEAK [[gnu::weak]]
 
 static bool is_simulated_peer(void)
 {
@@ -43,7 +43,7 @@ WEAK long syscall(long number, ...)
 
 /* The allocator calls syscall() while it waits for its lock, when the dynamic
  * linker must not be asked for anything. */
-__attribute__((constructor)) static void look_up_syscall(void)
+[[gnu::constructor]] static void look_up_syscall(void)
 {
     syscall(SYS_getpid);
 }

@@ -20,9 +20,9 @@ static struct raft *made[SERVERS_MAX];
     X(raft_make) X(raft_start) X(raft_get_state) X(raft_snapshot) X(raft_kill)
 
 #define DECLARE(name)                                                          \
-    __typeof__(name) __real_##name __attribute__((weak));                      \
-    __typeof__(name) __wrap_##name __attribute__((weak));                      \
-    __typeof__(name) watched_##name;
+    [[gnu::weak]] typeof(name) __real_##name;                                  \
+    [[gnu::weak]] typeof(name) __wrap_##name;                                  \
+    typeof(name) watched_##name;
 EACH_FUNCTION(DECLARE)
 
 #define LINKED(name) (__real_##name ? __real_##name : (name))

@@ -214,7 +214,7 @@ static int put_warnings(struct text *text, const struct ended_run *ended,
 /* The verdict belongs to whichever thread runs next. */
 static const char *keep_for_caller(const char *threads)
 {
-    static _Thread_local char *kept;
+    static thread_local char *kept;
     free(kept);
     kept = threads[0] != '\0' ? lab_xstrdup(threads) : NULL;
     return kept ? kept : "";

@@ -8,9 +8,10 @@
 #include "tester/util/text.h"
 
 /* catching.hpp; NULL in a program without C++. */
-bool raftlab_inner_catching(raftlab_body body, struct raftlab_cluster *cluster,
-                            void *argument, char *what, size_t bytes)
-    __attribute__((weak));
+[[gnu::weak]] bool raftlab_inner_catching(raftlab_body body,
+                                          struct raftlab_cluster *cluster,
+                                          void *argument, char *what,
+                                          size_t bytes);
 
 void raftlab_fail(const char *format, ...)
 {

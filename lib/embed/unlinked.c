@@ -12,7 +12,7 @@ void raftlab_inner_unlinked(void)
 
 /* Weak, because a program may have a Raft of its own below a loaded service. */
 #define UNLINKED(name)                                                         \
-    void name(void) __attribute__((weak, alias("raftlab_inner_unlinked")))
+    [[gnu::weak, gnu::alias("raftlab_inner_unlinked")]] void name(void)
 
 UNLINKED(raft_make);
 UNLINKED(raft_start);

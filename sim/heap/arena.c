@@ -68,7 +68,7 @@ static size_t round_up(size_t size, size_t step)
 /* The program interposes the pthread functions, so this is a spin lock. It is
  * recursive because the handler of a crash in here may allocate. */
 static atomic_flag locked = ATOMIC_FLAG_INIT;
-static _Thread_local int depth;
+static thread_local int depth;
 
 static void lock(void)
 {
@@ -87,7 +87,7 @@ static void unlock(void)
     }
 }
 
-__attribute__((constructor)) static void lock_across_fork(void)
+[[gnu::constructor]] static void lock_across_fork(void)
 {
     int error = pthread_atfork(lock, unlock, unlock);
     LAB_ASSERT(error == 0);
@@ -323,7 +323,7 @@ static void *allocate_small(size_t number, bool *is_zero)
 /* ---- Any block -----------------------------------------------------------*/
 
 /* Memory that is still zero is not cleared, so it stays out of snapshots. */
-static __attribute__((noinline)) void *allocate_locked(size_t size, bool zeroed)
+[[gnu::noinline]] static void *allocate_locked(size_t size, bool zeroed)
 {
     bool is_zero = false;
     lock();
@@ -372,7 +372,7 @@ void *arena_allocate_aligned(size_t alignment, size_t size)
     return block;
 }
 
-static __attribute__((noinline)) void free_locked(void *block)
+[[gnu::noinline]] static void free_locked(void *block)
 {
     LAB_ASSERT(arena_owns(block));
     struct run *run = is_small(*kind_at(block)) ? NULL : run_of(block);

@@ -97,7 +97,7 @@ static struct heap_block *block_at(const void *address)
                                                      : NULL;
 }
 
-static _Noreturn void give_up(const char *reason)
+[[noreturn]] static void give_up(const char *reason)
 {
     heap_use(NULL);
     sim_fail(SIM_MEMORY, "%s", reason);

@@ -65,8 +65,8 @@ static inline bool race_is_in_block(const void *address, size_t size)
 }
 
 /* The memory is not the code's to access: a race report would say less. */
-_Noreturn void race_report_use(uintptr_t address, size_t size,
-                               enum race_kind kind);
+[[noreturn]] void race_report_use(uintptr_t address, size_t size,
+                                  enum race_kind kind);
 
 static inline void race_check_heap(uintptr_t address, size_t size,
                                    enum race_kind kind)

@@ -93,7 +93,7 @@ static int watched_vprintf(const char *format, va_list arguments)
     }
 
 /* The flag of _FORTIFY_SOURCE only forbids %n in a writable format. */
-#define FLAG __attribute__((unused)) int flag
+#define FLAG [[maybe_unused]] int flag
 PRINTS(printf, stdout, const char *format)
 PRINTS(fprintf, to, FILE *to, const char *format)
 PRINTS(printf_chk, stdout, FLAG, const char *format)
@@ -133,8 +133,8 @@ static void parsed(const char *text, char *end, char **rest, const void *pc)
 /* Since glibc 2.38 a program may be bound to the functions of C23, which also
  * accept 0b1. The plug-in must get those that it has asked for. */
 #define PARSES(type, name, symbol)                                             \
-    type real_##name(const char *, char **, int) __asm__(symbol)               \
-        __attribute__((weak));                                                 \
+    [[gnu::weak]] type real_##name(const char *, char **,                      \
+                                   int) __asm__(symbol);                       \
     static type watched_##name(const char *text, char **rest, int base)        \
     {                                                                          \
         char *end = (char *)text;                                              \

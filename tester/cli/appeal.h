@@ -19,7 +19,7 @@ struct appeal {
 };
 
 /* Print one line, whatever the file has put into it; or each line of a text. */
-__attribute__((format(printf, 1, 2))) void appeal_say(const char *format, ...);
+[[gnu::format(printf, 1, 2)]] void appeal_say(const char *format, ...);
 void appeal_quote(const char *text);
 
 /* Each of these prints its findings, and returns the exit status. */

@@ -107,10 +107,10 @@ static json_t *clean_string(const char *text)
     return string;
 }
 
-static __attribute__((format(printf, 3, 0))) void add(enum remark_kind number,
-                                                      json_t *submissions,
-                                                      const char *format,
-                                                      va_list arguments)
+[[gnu::format(printf, 3, 0)]] static void add(enum remark_kind number,
+                                              json_t *submissions,
+                                              const char *format,
+                                              va_list arguments)
 {
     LAB_ASSERT(number < REMARK_KINDS && kinds[number].code);
     const struct kind *kind = &kinds[number];

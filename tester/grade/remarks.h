@@ -51,13 +51,13 @@ enum remark_kind {
 
 /* Add a remark about one submission, or with NULL about none in particular.
  * remarks.c says for each kind whether the name is printed before the text. */
-void remark(enum remark_kind kind, const char *submission, const char *format,
-            ...) __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]] void
+remark(enum remark_kind kind, const char *submission, const char *format, ...);
 
 /* The same for a list of names, which is borrowed. */
-void remark_on_several(enum remark_kind kind, const json_t *submissions,
-                       const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]] void remark_on_several(enum remark_kind kind,
+                                                     const json_t *submissions,
+                                                     const char *format, ...);
 
 /* Begin a new list, whose remarks are not printed as they are added. */
 void remarks_hold(void);

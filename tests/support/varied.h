@@ -18,7 +18,7 @@
 
 #define VARIED_ASSERT(member)                                                  \
     {                                                                          \
-        size_t others = 0, size = sizeof(__typeof__(varied_first.member));     \
+        size_t others = 0, size = sizeof(typeof(varied_first.member));         \
         for (size_t k = 1; k < varied_count; k++) {                            \
             others += memcmp(&varied_samples[k].member, &varied_first.member,  \
                              size) != 0;                                       \

@@ -16,8 +16,8 @@ enum { LOG_BYTES_MAX = 16 << 20 };
 struct child children[SERVERS_MAX + 1];
 
 /* In a process group of its own, so that Ctrl-C reaches only the launcher. */
-static _Noreturn void become(int index, const char *name, int output,
-                             pid_t launcher)
+[[noreturn]] static void become(int index, const char *name, int output,
+                                pid_t launcher)
 {
     static char buffer[BUFSIZ];
     sigset_t none;

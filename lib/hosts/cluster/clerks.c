@@ -10,9 +10,9 @@
 #include "hosts/cluster/sockets.h"
 
 static struct {
-    __typeof__(clerk_make) *make;
-    __typeof__(clerk_get) *get;
-    __typeof__(clerk_put) *put, *append;
+    typeof(clerk_make) *make;
+    typeof(clerk_get) *get;
+    typeof(clerk_put) *put, *append;
     struct labrpc_end *ends[SERVERS_MAX];
 } service;
 

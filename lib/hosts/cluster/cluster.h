@@ -52,19 +52,18 @@ extern struct cluster {
 } cluster;
 
 /* Print one line and end this process with status 2. Any thread. */
-_Noreturn void give_up(const char *format, ...)
-    __attribute__((format(printf, 1, 2)));
+[[noreturn, gnu::format(printf, 1, 2)]] void give_up(const char *format, ...);
 
 /* ---- The children --------------------------------------------------------*/
 
-_Noreturn void server_main(void);
-_Noreturn void front_main(void);
+[[noreturn]] void server_main(void);
+[[noreturn]] void front_main(void);
 
 /* Load a plug-in; look up one of its functions or variables. Both give up. */
 void *plugin_load(const char *path);
 void *plugin_symbol(void *plugin, const char *name);
 #define PLUGIN_FIND(plugin, name)                                              \
-    ((__typeof__(&(name)))plugin_symbol((plugin), #name))
+    ((typeof(&(name)))plugin_symbol((plugin), #name))
 
 /* From now on, each pthread_create() makes a new thread. Any thread. */
 void threads_stop_reuse(void);
@@ -86,7 +85,7 @@ struct service {
 };
 
 /* Answer calls to these services, whose list ends with a NULL prefix. */
-_Noreturn void calls_serve(struct service *list);
+[[noreturn]] void calls_serve(struct service *list);
 
 /* Each start writes this file in the folder, once the journals exist. */
 #define RECORDED_NAME "recorded"

@@ -19,7 +19,7 @@
 #define LOCK_NAME "cluster.lock"
 enum { USUAL_COUNT = 3 };
 
-static _Noreturn void cannot(const char *verb, const char *name)
+[[noreturn]] static void cannot(const char *verb, const char *name)
 {
     give_up("cannot %s %s%s%s: %s", verb, cluster.dir, *name ? "/" : "", name,
             strerror(errno));

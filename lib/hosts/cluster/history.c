@@ -33,7 +33,7 @@ static void put_member(FILE *file, const char *name, struct bytes value)
     putc_unlocked('"', file);
 }
 
-static _Noreturn void cannot_record(void)
+[[noreturn]] static void cannot_record(void)
 {
     give_up("cannot write the history: %s", strerror(errno));
 }

@@ -64,9 +64,9 @@ bool journal_load(const struct journal *journal, struct saved *saved, char *why,
  * Either is durable after true. After false, errno says why, and the journal
  * must not be written again: a failed sync may have dropped the dirty pages
  * (Rebello et al., "Can Applications Recover from fsync Failures?"). */
-bool journal_rewrite(struct journal *journal, const struct saved *saved)
-    __attribute__((warn_unused_result));
-bool journal_append(struct journal *journal, const struct change *change)
-    __attribute__((warn_unused_result));
+[[nodiscard]] bool journal_rewrite(struct journal *journal,
+                                   const struct saved *saved);
+[[nodiscard]] bool journal_append(struct journal *journal,
+                                  const struct change *change);
 
 #endif

@@ -32,7 +32,7 @@ struct persister {
     int batch_writes;
 };
 
-static _Noreturn void cannot_write(const struct persister *ps)
+[[noreturn]] static void cannot_write(const struct persister *ps)
 {
     give_up("cannot save %s/%s: %s", cluster.dir, ps->journal.name,
             strerror(errno));

@@ -16,11 +16,11 @@ static struct service services[] = {
 /* ---- The service's calls bind to these, which learn the Raft's address ---*/
 
 static struct {
-    __typeof__(raft_make) *make;
-    __typeof__(raft_start) *start;
-    __typeof__(raft_get_state) *get_state;
-    __typeof__(raft_snapshot) *snapshot;
-    __typeof__(raft_kill) *kill;
+    typeof(raft_make) *make;
+    typeof(raft_start) *start;
+    typeof(raft_get_state) *get_state;
+    typeof(raft_snapshot) *snapshot;
+    typeof(raft_kill) *kill;
 } below;
 
 static void check_is_server(void)

@@ -36,7 +36,7 @@ bool is_secret(struct bytes offered);
 
 /* Accept connections for ever. Up to `most` that begin with the secret get a
  * thread each, which calls serve() and then closes the descriptor. */
-_Noreturn void gate_run(int listener, void (*serve)(int fd), int most);
+[[noreturn]] void gate_run(int listener, void (*serve)(int fd), int most);
 
 /* Start a detached thread. Gives up on failure. */
 void thread_start(void *(*body)(void *), void *argument);

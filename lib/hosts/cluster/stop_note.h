@@ -17,11 +17,10 @@
 /* The folder is a borrowed descriptor. After false, errno says why. */
 
 /* Note these servers' journals, except those that cannot be loaded. */
-bool stop_note_write(int folder, int servers)
-    __attribute__((warn_unused_result));
+[[nodiscard]] bool stop_note_write(int folder, int servers);
 
 /* Durably, and before any server may save. There need not be a note. */
-bool stop_note_remove(int folder) __attribute__((warn_unused_result));
+[[nodiscard]] bool stop_note_remove(int folder);
 
 /* Does a note say that this server had saved something else? */
 bool stop_note_contradicts(int folder, int server, const struct saved *saved);

@@ -31,11 +31,11 @@ static struct thread *threads, *idle;
 static int idle_count;
 static atomic_bool has_local_data;
 
-#define LIBC(name) ((__typeof__(&(name)))dlsym(RTLD_NEXT, #name))
-static __typeof__(pthread_create) *libc_create;
-static __typeof__(pthread_detach) *libc_detach;
+#define LIBC(name) ((typeof(&(name)))dlsym(RTLD_NEXT, #name))
+static typeof(pthread_create) *libc_create;
+static typeof(pthread_detach) *libc_detach;
 
-__attribute__((constructor)) static void find_libc(void)
+[[gnu::constructor]] static void find_libc(void)
 {
     libc_create = LIBC(pthread_create);
     libc_detach = LIBC(pthread_detach);

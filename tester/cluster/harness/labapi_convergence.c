@@ -34,8 +34,8 @@ void test_convergence_begin(struct cluster *c, const char *noun,
     history.lost = lost;
 }
 
-static _Noreturn void fail(struct cluster *c, const struct test_rule *rule,
-                           const struct converge_finding *finding, int ms)
+[[noreturn]] static void fail(struct cluster *c, const struct test_rule *rule,
+                              const struct converge_finding *finding, int ms)
 {
     char sentence[512];
     struct text text = {sentence, sentence + sizeof(sentence)};

@@ -103,7 +103,8 @@ static void put_blocked(struct text *to, const struct lin_key_result *key)
     }
 }
 
-static _Noreturn void fail(struct cluster *c, const struct lin_result *result)
+[[noreturn]] static void fail(struct cluster *c,
+                              const struct lin_result *result)
 {
     const struct lin_key_result *key = result->keys;
     while (key->verdict != LIN_NOT_LINEARIZABLE) {

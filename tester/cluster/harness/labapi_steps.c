@@ -52,7 +52,7 @@ struct sentence {
 };
 
 /* Arguments may be a student's bytes, which verdict_check.h cleans. */
-static __attribute__((format(printf, 1, 0))) struct sentence
+[[gnu::format(printf, 1, 0)]] static struct sentence
 sentence_of(const char *format, va_list arguments)
 {
     struct sentence sentence;
@@ -70,9 +70,9 @@ void own_fail(struct cluster *c, const struct test_rule *rule,
     cluster_fail(c, own_rule_name(rule).text, "%s", sentence);
 }
 
-static _Noreturn void fail_requirement(struct cluster *c,
-                                       const struct test_rule *rule,
-                                       const char *sentence)
+[[noreturn]] static void fail_requirement(struct cluster *c,
+                                          const struct test_rule *rule,
+                                          const char *sentence)
 {
     own_check_history(); /* an earlier violation may be the cause */
     own_note_subject(rule);

@@ -81,8 +81,8 @@ static bool try_once(struct cluster *c, unsigned among, uint64_t value,
     return false;
 }
 
-static _Noreturn void fail(struct cluster *c, unsigned among, const char *what,
-                           const struct attempt *last)
+[[noreturn]] static void fail(struct cluster *c, unsigned among,
+                              const char *what, const struct attempt *last)
 {
     char sentence[320];
     struct text text = {sentence, sentence + sizeof(sentence)};

@@ -16,10 +16,10 @@ enum { SERVERS_MOST = 31, KINDS_MOST = 4 };
 
 /* The section exists only if it has an entry. */
 TEST_ENTRY(none, RAFTLAB_RETAINED, ENTRY_NONE, "", NULL);
-extern const struct test_entry *const __start_raftlab_own[]
-    __attribute__((visibility("hidden")));
-extern const struct test_entry *const __stop_raftlab_own[]
-    __attribute__((visibility("hidden")));
+[[gnu::visibility(
+    "hidden")]] extern const struct test_entry *const __start_raftlab_own[];
+[[gnu::visibility(
+    "hidden")]] extern const struct test_entry *const __stop_raftlab_own[];
 
 static struct lab_test *tests;
 static size_t test_count;
@@ -28,8 +28,8 @@ static const struct test_entry **chosen; /* NULL: all entries */
 static size_t chosen_count;
 
 /* Always false. */
-static __attribute__((format(printf, 2, 3))) bool
-wrong(const struct test_entry *entry, const char *format, ...)
+[[gnu::format(printf, 2, 3)]] static bool wrong(const struct test_entry *entry,
+                                                const char *format, ...)
 {
     char what[512];
     va_list arguments;
@@ -245,7 +245,7 @@ static void add_test(const struct test_entry *entry)
 
 static void add_about(const struct test_entry *entry)
 {
-    _Static_assert(TEST_ABOUT_MOST == 4, "as in LAB_TEST_ABOUT()");
+    static_assert(TEST_ABOUT_MOST == 4, "as in LAB_TEST_ABOUT()");
     for (size_t i = 0; i < test_count; i++) {
         if (strcmp(tests[i].name, entry->name) == 0 &&
             strcmp(tests[i].file, entry->file) == 0) {

@@ -131,7 +131,7 @@ void round_play_dense(struct round *r)
         }
     }
     bool has_late_calls = dense.has_late_calls && r->crashed && !r->plan->load;
-    dense = (__typeof__(dense)){.round = NULL};
+    dense = (typeof(dense)){.round = NULL};
     r->forgetful = 0;
     if (has_late_calls) {
         sleep_ms((uint64_t)TIMEOUTS_PER_WAIT * (uint64_t)r->plan->timeout_ms);

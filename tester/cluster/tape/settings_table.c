@@ -41,7 +41,7 @@ static const struct setting table[] = {
 };
 enum { ROWS = sizeof(table) / sizeof(table[0]) };
 
-_Static_assert(
+static_assert(
     (int)POLICY_WORDS == (int)SIM_POLICIES,
     "each policy has a word in tester/cluster/scenario/format/table.c");
 

@@ -63,7 +63,7 @@ static struct named_indexes indexes_in(const char *format, va_list arguments)
     return named;
 }
 
-static __attribute__((format(printf, 6, 0))) void
+[[gnu::format(printf, 6, 0)]] static void
 make(const struct witness *w, enum mistake kind, struct claim *made, int server,
      const struct passage *answered, const char *format, va_list arguments)
 {

@@ -345,7 +345,7 @@ static inline double seconds(sim_ns ns)
     return (double)ns / (double)SIM_SECOND;
 }
 
-#define SAYS(format) __attribute__((__format__(printf, format, (format) + 1)))
+#define SAYS(at) [[gnu::format(printf, at, (at) + 1)]]
 
 /* ---- dispatch.c ---------------------------------------------------------*/
 

@@ -11,7 +11,7 @@
 #include "tester/util/text.h"
 
 /* Sets of files have a bit for each. */
-_Static_assert(CODE_FILES <= 64, "a set of files is a uint64_t");
+static_assert(CODE_FILES <= 64, "a set of files is a uint64_t");
 
 static uint64_t files_of_role(const struct code_map *code, enum role role)
 {

@@ -104,7 +104,7 @@ static void on_fresh(void *address, size_t size)
 }
 
 /* The reader refuses a trial that is not whole. */
-static _Noreturn void finish(uint64_t hash)
+[[noreturn]] static void finish(uint64_t hash)
 {
     run.trial.hash = hash;
     (void)!write(run.fd, &run.trial, sizeof(run.trial));

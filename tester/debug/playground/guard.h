@@ -13,7 +13,7 @@ struct token {
 };
 
 /* Draw 128 bits from the kernel. False: errno says why that failed. */
-bool guard_token(struct token *token) __attribute__((warn_unused_result));
+[[nodiscard]] bool guard_token(struct token *token);
 
 /* If the target is "/TOKEN/ROUTE" and the headers are acceptable, return ROUTE,
  * which is borrowed from the target. Otherwise return NULL. A header that the

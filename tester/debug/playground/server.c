@@ -134,8 +134,8 @@ static void on_answer(evutil_socket_t fd, short what, void *context)
 }
 
 /* Neither a run nor a compiler may inherit a socket. */
-static _Noreturn void work(const struct web *web, struct task task, int answer,
-                           const sigset_t *mask)
+[[noreturn]] static void work(const struct web *web, struct task task,
+                              int answer, const sigset_t *mask)
 {
     char *text = NULL;
     size_t size = 0;

@@ -57,7 +57,7 @@ bool has_sought_value(struct bytes bytes)
 }
 
 /* The test would go on to end its servers, which may take long. */
-static _Noreturn void leave(void)
+[[noreturn]] static void leave(void)
 {
     for (;;) {
         syscall(SYS_exit_group, 0);

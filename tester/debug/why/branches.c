@@ -16,7 +16,7 @@
 #include "tester/util/number_map.h"
 #include "tester/util/text.h"
 
-_Static_assert(CODE_ROWS - 1 <= UINT16_MAX, "a branch holds two rows");
+static_assert(CODE_ROWS - 1 <= UINT16_MAX, "a branch holds two rows");
 
 enum {
     /* So many cost about as much as a scheduling step does. */
@@ -146,7 +146,7 @@ static void finish(void)
     (void)!write(RUNNER_TRACE_FD, run.found, size_of(run.found));
 }
 
-static _Noreturn void abandon(void)
+[[noreturn]] static void abandon(void)
 {
     run.found->is_cut = true;
     finish();

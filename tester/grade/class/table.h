@@ -49,8 +49,8 @@ int table_column(const struct table *table, const char *words);
 int table_line(const struct table *table, size_t row);
 
 /* Print "PATH:LINE: " and a message, and return false. */
-bool table_complain(const struct table *table, size_t row, const char *format,
-                    ...) __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]] bool
+table_complain(const struct table *table, size_t row, const char *format, ...);
 
 /* Read a number such as "+2", "1.5", "1,5" or "1.5E+01", below a million. */
 bool table_number(const char *cell, double *number);

@@ -97,8 +97,8 @@ static bool set_environment(const char *const *settings)
     return is_set;
 }
 
-static _Noreturn void answer_to(int fd, const char *const *command,
-                                const char *const *settings)
+[[noreturn]] static void answer_to(int fd, const char *const *command,
+                                   const char *const *settings)
 {
     int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     char *program = command[0][0] == '/'

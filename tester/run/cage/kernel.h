@@ -7,10 +7,8 @@
 #include <linux/filter.h>
 #include <stdint.h>
 
-#define MUST_CHECK __attribute__((warn_unused_result))
-
 /* Add a seccomp filter to this thread, which must have set no_new_privs. */
-MUST_CHECK bool kernel_load_filter(const struct sock_fprog *filter);
+[[nodiscard]] bool kernel_load_filter(const struct sock_fprog *filter);
 
 /* The kernel's Landlock ABI version, or -1. */
 int kernel_landlock_version(void);
@@ -19,15 +17,16 @@ int kernel_landlock_version(void);
 uint64_t kernel_file_rights(void);
 
 /* A new Landlock rule set that denies all of those rights, or -1. */
-MUST_CHECK int kernel_deny_files(void);
+[[nodiscard]] int kernel_deny_files(void);
 
 /* Allow access to a file, or to everything in a directory. */
-MUST_CHECK bool kernel_allow_path(int rules, const char *path, uint64_t rights);
+[[nodiscard]] bool kernel_allow_path(int rules, const char *path,
+                                     uint64_t rights);
 
 /* Enforce the rule set on this thread, and close it. */
-MUST_CHECK bool kernel_enforce(int rules);
+[[nodiscard]] bool kernel_enforce(int rules);
 
 /* Write to a file that exists, such as /proc/self/uid_map. */
-MUST_CHECK bool kernel_write_file(const char *path, const char *text);
+[[nodiscard]] bool kernel_write_file(const char *path, const char *text);
 
 #endif

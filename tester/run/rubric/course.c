@@ -16,8 +16,8 @@
 #include "tester/util/timestamp.h"
 
 /* Always false. */
-static __attribute__((format(printf, 2, 3))) bool wrong(struct course *course,
-                                                        const char *format, ...)
+[[gnu::format(printf, 2, 3)]] static bool wrong(struct course *course,
+                                                const char *format, ...)
 {
     char what[768];
     FORMAT_INTO(what, format);

@@ -23,7 +23,7 @@ struct change {
 };
 
 /* Always false. */
-static __attribute__((format(printf, 3, 4))) bool
+[[gnu::format(printf, 3, 4)]] static bool
 wrong(const struct change *c, const char *part, const char *format, ...)
 {
     char what[512];

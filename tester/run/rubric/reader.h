@@ -19,8 +19,8 @@ struct reader {
     char path[160]; /* and where it is: ".parts[1].tests[0]" */
 };
 
-void reader_wrong(struct reader *r, const char *member, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]] void
+reader_wrong(struct reader *r, const char *member, const char *format, ...);
 
 /* Begin an object, and refuse the members that its place does not allow. */
 void reader_enter(struct reader *r, json_t *object, enum setting_place place);

@@ -25,7 +25,7 @@
 #define OWN_QUESTION "--owns"
 
 /* tools/kit/own.sh and kit.sh define it, in each program that they link. */
-extern const bool is_linked_for_course __attribute__((weak));
+[[gnu::weak]] extern const bool is_linked_for_course;
 
 static struct word_list command_line;
 static bool (*is_known)(const char *word);
@@ -84,8 +84,8 @@ static bool has_program(const struct course *course, const char *lab)
     return has;
 }
 
-static _Noreturn void execute(const struct course *course, const char *lab,
-                              struct word_list arguments)
+[[noreturn]] static void execute(const struct course *course, const char *lab,
+                                 struct word_list arguments)
 {
     struct word_list words = {NULL, 0};
     const char *path;

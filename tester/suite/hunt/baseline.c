@@ -106,8 +106,8 @@ struct reader {
     bool (*is_code)(const char *word);
 };
 
-__attribute__((format(printf, 2, 3))) static bool
-refuse(struct reader *reader, const char *format, ...)
+[[gnu::format(printf, 2, 3)]] static bool refuse(struct reader *reader,
+                                                 const char *format, ...)
 {
     char what[SCENARIO_ERROR_BYTES];
     FORMAT_INTO(what, format);

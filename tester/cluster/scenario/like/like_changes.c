@@ -8,7 +8,7 @@
 #include "tester/cluster/harness/groups.h"
 #include "tester/cluster/harness/lab.h"
 
-_Static_assert((int)LIKE_SHARDS_MAX == (int)SHARDKV1_SHARDS, "the larger lab");
+static_assert((int)LIKE_SHARDS_MAX == (int)SHARDKV1_SHARDS, "the larger lab");
 
 enum { POLL_MS = 10 };
 

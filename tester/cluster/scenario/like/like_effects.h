@@ -12,9 +12,9 @@
 #include "tester/cluster/scenario/format/scenario.h"
 
 /* End the run as not applicable, and blame this step of its scenario. */
-_Noreturn void like_not_played(struct cluster *c,
-                               const struct scenario_step *step,
-                               const char *why);
+[[noreturn]] void like_not_played(struct cluster *c,
+                                  const struct scenario_step *step,
+                                  const char *why);
 
 /* Note that a step has had no effect. The reason must outlive the run. */
 void like_no_effect(struct cluster *c, const struct scenario_step *step,

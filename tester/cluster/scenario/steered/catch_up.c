@@ -179,9 +179,9 @@ static int laggard(const struct recovery *r, uint64_t index)
     return -1;
 }
 
-static _Noreturn void fail(const struct recovery *r, enum goal goal,
-                           const struct attempt *last,
-                           struct succession leaders)
+[[noreturn]] static void fail(const struct recovery *r, enum goal goal,
+                              const struct attempt *last,
+                              struct succession leaders)
 {
     struct cluster *c = r->c;
     const char *rule =

@@ -8,7 +8,7 @@
 #include "tester/cluster/scenario/steered/steer.h"
 #include "tester/util/append.h"
 
-_Static_assert((int)SCENARIO_STEPS_MAX <= GAPS_STEPS, "any step can be idle");
+static_assert((int)SCENARIO_STEPS_MAX <= GAPS_STEPS, "any step can be idle");
 
 /* What must happen for a fault to have an effect. */
 enum need { NEEDS_CALL, NEEDS_LOSS, NEEDS_SAVE, NEEDS_APPLY, NEEDS_POINT };

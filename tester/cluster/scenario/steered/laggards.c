@@ -75,8 +75,8 @@ static bool may_lag(const struct cluster *c)
     return behind != 0;
 }
 
-static _Noreturn void fail(struct cluster *c, struct debt debt, int server,
-                           uint64_t seconds)
+[[noreturn]] static void fail(struct cluster *c, struct debt debt, int server,
+                              uint64_t seconds)
 {
     const struct oracle *oracle = c->lab->oracle;
     bool has_applied = oracle_applied(oracle, debt.leader) >= debt.index;

@@ -246,7 +246,7 @@ static void land(struct cluster *c, int ms)
 static void note_flights(struct cluster *c, int ms)
 {
     struct flow_message message;
-    __typeof__(flights) noted = {.count = 0};
+    typeof(flights) noted = {.count = 0};
     for (int now = 0; now <= FLIGHT_MOST_MS + 1; now++) {
         while (noted.count < FLIGHTS_MAX &&
                flow_kept(c->lab->net, noted.count, &message)) {

@@ -36,8 +36,8 @@ void building_begin_option(struct building *b, const char *option,
                            const char *value);
 
 /* Always false. */
-bool building_refuse(const struct building *b, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]] bool building_refuse(const struct building *b,
+                                                   const char *format, ...);
 
 /* wrong: the result of a function of fault_values.h. */
 bool building_is_parsed(const struct building *b, const char *wrong);

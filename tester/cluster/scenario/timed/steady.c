@@ -17,8 +17,8 @@
 /* With few keys, the clerks see each other's writes. */
 enum { CLERKS = 3, KEYS = 2 };
 
-_Static_assert((int)SCENARIO_LOAD_CLERKS_MAX <= WORKLOAD_CLIENTS_MAX,
-               "a load is a workload");
+static_assert((int)SCENARIO_LOAD_CLERKS_MAX <= WORKLOAD_CLIENTS_MAX,
+              "a load is a workload");
 
 static struct {
     uint64_t pause_ms, for_ms;

@@ -19,7 +19,7 @@ static const struct runner_options options = {.forks = 1, .limit_s = 1000};
 /* Every copy waits until the test closes this pipe, or ends. */
 static int hold[2];
 
-static _Noreturn void wait_for_end(int ready_fd)
+[[noreturn]] static void wait_for_end(int ready_fd)
 {
     char byte;
     close(ready_fd);

@@ -9,7 +9,7 @@
 #include "tester/util/child.h"
 
 /* Once its parent has gone, a survivor exits with status 0. */
-static _Noreturn void outlive_parent(int ready)
+[[noreturn]] static void outlive_parent(int ready)
 {
     pid_t parent = getppid();
     if (write(ready, "", 1) != 1) {

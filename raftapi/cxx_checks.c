@@ -42,11 +42,10 @@ static bool is_member_of(const char *function, const char *type)
     WRAPS("_ZSt21__glibcxx_assert_failPKciS0_S0_");
 
 /* All arguments are null if the library was configured to be terse. */
-void precondition_failed(const char *file, int line, const char *function,
+void precondition_failed(const char *, int, const char *function,
                          const char *condition)
 {
     size_t count = sizeof(preconditions) / sizeof(preconditions[0]);
-    (void)file, (void)line;
     for (size_t i = 0; function && condition && i < count; i++) {
         if (is_member_of(function, preconditions[i].type) &&
             strstr(condition, preconditions[i].condition)) {
@@ -95,9 +94,8 @@ void division_aborts(const void *check, uintptr_t dividend, uintptr_t divisor)
     division_failed(check, dividend, divisor);
 }
 
-void division_failed(const void *check, uintptr_t dividend, uintptr_t divisor)
+void division_failed(const void *, uintptr_t, uintptr_t divisor)
 {
-    (void)check, (void)dividend;
     sim_fail(SIM_CRASHED, "arithmetic error: a division %s in thread %s",
              divisor == 0 ? "by zero" : "by zero, or one that overflows,",
              sim_thread_name());

@@ -6,8 +6,7 @@ bool sync_with_stdio(bool sync) __asm__(
     "__wrap__ZNSt8ios_base15sync_with_stdioEb");
 
 /* Returns the former setting. */
-bool sync_with_stdio(bool sync)
+bool sync_with_stdio(bool)
 {
-    (void)sync;
     return true;
 }

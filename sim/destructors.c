@@ -37,18 +37,16 @@ static void run_all(struct destructor **list)
 }
 
 /* With real threads they never run: the image may be reset before exit(). */
-static int at_server_exit(void (*run)(void *), void *object, void *image)
+static int at_server_exit(void (*run)(void *), void *object, void *)
 {
-    (void)image;
     if (!real_on() && sched.current->node) {
         push(&sched.current->node->statics, run, object);
     }
     return 0;
 }
 
-static int at_thread_exit(void (*run)(void *), void *object, void *image)
+static int at_thread_exit(void (*run)(void *), void *object, void *)
 {
-    (void)image;
     if (sched.current->node) {
         push(&sched.current->thread_locals, run, object);
     }

@@ -28,9 +28,8 @@ static struct {
 
 bool shared_tls_is_watched;
 
-static int add_block(struct dl_phdr_info *info, size_t size, void *code)
+static int add_block(struct dl_phdr_info *info, size_t, void *code)
 {
-    (void)size;
     struct bytes live = {info->dlpi_tls_data, 0};
     uintptr_t offset = (uintptr_t)code - info->dlpi_addr;
     bool has_code = false;

@@ -172,9 +172,8 @@ bool(atomic_flag_test_and_set)(volatile atomic_flag *flag)
 }
 
 bool(atomic_flag_test_and_set_explicit)(volatile atomic_flag *flag,
-                                        memory_order order)
+                                        memory_order)
 {
-    (void)order;
     return (atomic_flag_test_and_set)(flag);
 }
 
@@ -184,9 +183,8 @@ void(atomic_flag_clear)(volatile atomic_flag *flag)
     race_release((const void *)flag);
 }
 
-void(atomic_flag_clear_explicit)(volatile atomic_flag *flag, memory_order order)
+void(atomic_flag_clear_explicit)(volatile atomic_flag *flag, memory_order)
 {
-    (void)order;
     (atomic_flag_clear)(flag);
 }
 
@@ -199,7 +197,6 @@ void(atomic_thread_fence)(memory_order order)
 }
 
 /* The call itself keeps the compiler from moving accesses across it. */
-void(atomic_signal_fence)(memory_order order)
+void(atomic_signal_fence)(memory_order)
 {
-    (void)order;
 }

@@ -70,9 +70,8 @@ WEAK unsigned device_value(void *device) __asm__(DEVICE_NAME);
 unsigned wrapped_device_value(void *device) __asm__("__wrap_" DEVICE_NAME);
 
 /* It draws as raftapi/cxx/random does, so a plug-in gets the same numbers. */
-unsigned wrapped_device_value(void *device)
+unsigned wrapped_device_value(void *)
 {
-    (void)device;
     unsigned value;
     int error = getentropy(&value, sizeof(value));
     LAB_ASSERT(error == 0);

@@ -14,14 +14,12 @@ bool sim_can_fence(void)
     return false;
 }
 
-void sim_fence_heaps(enum sim_fence side)
+void sim_fence_heaps(enum sim_fence)
 {
-    (void)side;
 }
 
-bool fence_explains(const void *address, char *what, size_t bytes)
+bool fence_explains(const void *, char *, size_t)
 {
-    (void)address, (void)what, (void)bytes;
     return false;
 }
 

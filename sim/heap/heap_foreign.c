@@ -13,19 +13,16 @@
 #ifdef SIM_ADDRESS_SANITIZER
 
 /* The sanitizer reports the framework's next use of such a block. */
-void heap_foreign_add(void *block)
+void heap_foreign_add(void *)
 {
-    (void)block;
 }
 
-void heap_foreign_remove(void *block)
+void heap_foreign_remove(void *)
 {
-    (void)block;
 }
 
-void heap_foreign_redirect(const struct link_map *map)
+void heap_foreign_redirect(const struct link_map *)
 {
-    (void)map;
 }
 
 #else

@@ -13,20 +13,17 @@
 
 #ifdef SIM_ADDRESS_SANITIZER
 
-bool race_has_returned(struct race_thread *owner, uintptr_t address)
+bool race_has_returned(struct race_thread *, uintptr_t)
 {
-    (void)owner, (void)address;
     return false;
 }
 
-void race_check_ended(uintptr_t address)
+void race_check_ended(uintptr_t)
 {
-    (void)address;
 }
 
-void race_check_string(const char *text, size_t size)
+void race_check_string(const char *, size_t)
 {
-    (void)text, (void)size;
 }
 
 #else

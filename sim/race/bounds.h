@@ -30,26 +30,20 @@ void race_check_apart(const char *function, const void *to, const void *from,
 
 #ifdef SIM_ADDRESS_SANITIZER
 
-static inline bool race_is_on_heap(const void *address)
+static inline bool race_is_on_heap(const void *)
 {
-    (void)address;
     return false;
 }
-static inline bool race_is_in_block(const void *address, size_t size)
+static inline bool race_is_in_block(const void *, size_t)
 {
-    (void)address, (void)size;
     return false;
 }
-static inline void race_check_heap(uintptr_t address, size_t size,
-                                   enum race_kind kind)
+static inline void race_check_heap(uintptr_t, size_t, enum race_kind)
 {
-    (void)address, (void)size, (void)kind;
 }
-static inline void race_check_stack(const struct race_thread *me,
-                                    uintptr_t address, size_t size,
-                                    enum race_kind kind)
+static inline void race_check_stack(const struct race_thread *, uintptr_t,
+                                    size_t, enum race_kind)
 {
-    (void)me, (void)address, (void)size, (void)kind;
 }
 
 #else

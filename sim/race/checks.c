@@ -178,9 +178,8 @@ void race_negate_overflow(const struct check *check, uintptr_t value)
 
 void race_wide_shift(const struct check *check, uintptr_t value, uintptr_t bits)
     HANDLES(shift_out_of_bounds);
-void race_wide_shift(const struct check *check, uintptr_t value, uintptr_t bits)
+void race_wide_shift(const struct check *check, uintptr_t, uintptr_t bits)
 {
-    (void)value;
     if (is_news(CALLER)) {
         char what[128];
         snprintf(what, sizeof(what), "shifted a value of type %.40s by %s bits",

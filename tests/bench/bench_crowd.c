@@ -26,10 +26,9 @@ static struct crowd {
 RECORD(crowd_pull, U64(number));
 LABRPC_METHOD(crowd, Crowd, Pull, crowd_pull, crowd_pull);
 
-void on_Pull(struct crowd *server, const struct crowd_pull *args,
+void on_Pull(struct crowd *, const struct crowd_pull *args,
              struct crowd_pull *reply)
 {
-    (void)server;
     reply->number = args->number;
 }
 

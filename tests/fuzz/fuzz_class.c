@@ -16,9 +16,8 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-void complain(const char *format, ...)
+void complain(const char *, ...)
 {
-    (void)format;
 }
 
 static void try_name(const char *text)

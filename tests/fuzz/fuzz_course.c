@@ -62,15 +62,13 @@ bool lab_part_is_shared(const char *part)
     return strcmp(part, "2A") == 0 || strcmp(part, "2B") == 0;
 }
 
-bool lab_part_is_own(const char *word, const char *lab)
+bool lab_part_is_own(const char *word, const char *)
 {
-    (void)lab;
     return strcmp(word, "own") == 0;
 }
 
-bool year_selects(const char *word, const struct lab_test *test)
+bool year_selects(const char *, const struct lab_test *)
 {
-    (void)word, (void)test;
     return false;
 }
 
@@ -80,10 +78,8 @@ bool role_has_raft(enum role role)
     return true;
 }
 
-const struct test_entry *like_rpc(const struct lab_test *test,
-                                  const char *method)
+const struct test_entry *like_rpc(const struct lab_test *, const char *)
 {
-    (void)test, (void)method;
     return NULL;
 }
 

@@ -16,16 +16,13 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 /* matching.c needs these two only for tables. */
-char *download_plain_name(const char *name)
+char *download_plain_name(const char *)
 {
-    (void)name;
     abort();
 }
 
-void remark(enum remark_kind kind, const char *submission, const char *format,
-            ...)
+void remark(enum remark_kind, const char *, const char *, ...)
 {
-    (void)kind, (void)submission, (void)format;
     abort();
 }
 

@@ -13,9 +13,8 @@ static struct server servers[LAB_SERVERS_MAX];
 static struct world *world; /* its one server stands for every receiver */
 static void (*run_body)(struct lab *lab);
 
-static void fail_test(void *unused, const char *rule, const char *what)
+static void fail_test(void *, const char *rule, const char *what)
 {
-    (void)unused;
     ck_abort_msg("the oracle finds: %s: %s", rule, what);
 }
 
@@ -30,9 +29,8 @@ static void boot(struct server *server, int index)
     lab_peer_boot(&server->wired);
 }
 
-static void run(void *unused)
+static void run(void *)
 {
-    (void)unused;
     world = world_new(1, false);
     lab.net = world->net;
     lab.oracle = oracle_new(0, lab.count, fail_test, NULL);

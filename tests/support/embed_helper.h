@@ -19,22 +19,18 @@ static inline struct raftlab_options usual_options(void)
     return (struct raftlab_options){.seed = 7, .peers = PEERS, .tape = ""};
 }
 
-static inline void do_nothing(struct raftlab_cluster *cluster, void *unused)
+static inline void do_nothing(struct raftlab_cluster *, void *)
 {
-    (void)cluster;
-    (void)unused;
 }
 
-static inline void give_up(struct raftlab_cluster *cluster, void *unused)
+static inline void give_up(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     raftlab_sleep(cluster, 250 * SIM_MS);
     raftlab_fail("that is %s", "enough");
 }
 
-static inline void commit_once(struct raftlab_cluster *cluster, void *unused)
+static inline void commit_once(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     RAFTLAB_REQUIRE(raftlab_commit(cluster, bytes_of_text("a"), PATIENCE) == 1);
 }
 

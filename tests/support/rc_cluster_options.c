@@ -13,21 +13,18 @@ static uint64_t group_of(void *cluster, uint64_t id)
     return id % ((struct cluster *)cluster)->groups;
 }
 
-static bool wants_all(void *unused, enum rc_log_level level)
+static bool wants_all(void *, enum rc_log_level)
 {
-    (void)unused, (void)level;
     return true;
 }
 
-static void check_line(void *unused, enum rc_log_level level, const char *text)
+static void check_line(void *, enum rc_log_level level, const char *text)
 {
-    (void)unused;
     LAB_ASSERT(level < RC_LOG_FATAL && text[0] != '\0');
 }
 
-static void check_event(void *unused, const struct rc_trace_record *record)
+static void check_event(void *, const struct rc_trace_record *record)
 {
-    (void)unused;
     LAB_ASSERT(record->hard_state.commit <= record->last_index);
 }
 

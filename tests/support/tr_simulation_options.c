@@ -3,9 +3,8 @@
  * traft.h requires to be the same everywhere. */
 #include "tests/support/tr_simulation_state.h"
 
-static bool always(const struct tr_record *a, const struct tr_record *b)
+static bool always(const struct tr_record *, const struct tr_record *)
 {
-    (void)a, (void)b;
     return true;
 }
 

@@ -27,9 +27,8 @@ void lab_misuse(const char *sentence)
 }
 
 WRAPS("_ZSt21__glibcxx_assert_failPKciS0_S0_", void, broken_precondition,
-      (const char *file, int line, const char *function, const char *condition))
+      (const char *, int, const char *function, const char *condition))
 {
-    (void)file, (void)line;
     give_up("a precondition of the C++ library was broken: %s in %s",
             condition ? condition : "?", function ? function : "?");
 }
@@ -59,9 +58,8 @@ WRAPS("__ubsan_handle_divrem_overflow_abort", void, divides_fatally,
 }
 
 /* Threads can share only the streams that stay synchronized. */
-WRAPS("_ZNSt8ios_base15sync_with_stdioEb", bool, keep_synchronized, (bool sync))
+WRAPS("_ZNSt8ios_base15sync_with_stdioEb", bool, keep_synchronized, (bool))
 {
-    (void)sync;
     return true;
 }
 

@@ -66,10 +66,8 @@ uint64_t lab_first_voters(void)
 /* ---- What the console shows ----------------------------------------------*/
 
 /* A Raft need not call this, so it only tells candidates from followers. */
-void lab_state(struct raft *rf, uint64_t term, enum lab_role role,
-               uint64_t commit_index, uint64_t last_index)
+void lab_state(struct raft *, uint64_t, enum lab_role role, uint64_t, uint64_t)
 {
-    (void)rf, (void)term, (void)commit_index, (void)last_index;
     cluster.gauges[cluster.me].campaigns = role == LAB_CANDIDATE;
 }
 

@@ -31,9 +31,8 @@ static void op_go_away(struct round *r, int victim)
 
 /* Their requests wait at paused servers, and are executed after the calls have
  * failed. Client 0 stays. */
-static void op_clerks_leave(struct round *r, int victim)
+static void op_clerks_leave(struct round *r, int)
 {
-    (void)victim;
     unsigned paused = round_running(r, r->victims);
     struct client *client;
     for (unsigned left = paused; left != 0; left &= left - 1) {

@@ -42,11 +42,10 @@ static unsigned find_leaders(struct cluster *c)
 }
 
 /* A cut would fail the calls that a leader has open, and a pause does not. */
-static void op_replace_leaders(struct round *r, int victim)
+static void op_replace_leaders(struct round *r, int)
 {
     struct cluster *c = r->c;
     unsigned leaders = find_leaders(c);
-    (void)victim;
     for (unsigned left = leaders; left != 0; left &= left - 1) {
         pause_server(c, __builtin_ctz(left));
     }
@@ -65,10 +64,9 @@ static void op_replace_leaders(struct round *r, int victim)
 
 /* One server of each group votes and follows, but cannot ask for votes. So the
  * others take turns, and a leader that was replaced soon leads again. */
-static void op_narrow_elections(struct round *r, int victim)
+static void op_narrow_elections(struct round *r, int)
 {
     unsigned leaders = find_leaders(r->c);
-    (void)victim;
     for (int g = 1; g < r->c->lab->group_count; g++) {
         const struct group *group = &r->c->lab->groups[g];
         unsigned members = (SERVER(group->count) - 1) << group->first;

@@ -78,15 +78,13 @@ void round_repair(struct round *r)
     r->has_cut_clerks = false;
 }
 
-void round_op_wait(struct round *r, int victim)
+void round_op_wait(struct round *r, int)
 {
-    (void)victim;
     round_wait(r);
 }
 
-static void op_repair(struct round *r, int victim)
+static void op_repair(struct round *r, int)
 {
-    (void)victim;
     round_repair(r);
     round_wait(r);
 }

@@ -23,9 +23,8 @@ static struct {
     bool is_running;
 } actor;
 
-static void run_act(struct cluster *c, void *unused)
+static void run_act(struct cluster *c, void *)
 {
-    (void)unused;
     sim_set_course_code(c->lab->test->own != NULL);
     actor.function(c);
     actor.is_running = false;

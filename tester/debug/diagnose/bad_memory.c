@@ -161,9 +161,8 @@ struct bad_memory bad_memory_find(struct text *text, struct runner_job job)
 }
 
 static void run_watched(const struct runner_job *job, struct verdict *verdict,
-                        void *context)
+                        void *)
 {
-    (void)context;
     close(RUNNER_VERDICT_FD);
     race_check_only_memory();
     lab_test_run(job->test, &job->run, verdict);

@@ -230,10 +230,9 @@ static void hear_call(const struct event_call *call, bool has_returned)
     }
 }
 
-static void hear(void *unused, const struct event *event)
+static void hear(void *, const struct event *event)
 {
     const struct witness *w = guess.w;
-    (void)unused;
     if (w->lab->body_done) {
         return;
     }

@@ -199,10 +199,9 @@ static void hear_server(const struct event *event)
     }
 }
 
-static void hear(void *unused, const struct event *event)
+static void hear(void *, const struct event *event)
 {
     const struct lab *lab = lab_running();
-    (void)unused;
     if (!lab->test->service || lab->body_done || kept.ledger.incomplete) {
         return;
     }

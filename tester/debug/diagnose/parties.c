@@ -43,11 +43,10 @@ static void hear_request(const struct witness *w, uint64_t call)
     }
 }
 
-static void hear(void *unused, const struct event *event)
+static void hear(void *, const struct event *event)
 {
     const struct witness *w = parties.w;
     int server = event->server;
-    (void)unused;
     if (w->lab->body_done || server < 0 || server >= w->count) {
         return;
     }

@@ -48,10 +48,9 @@ static size_t line_at(sim_ns at)
 }
 
 static void see_step(const struct scenario_step *step,
-                     const enum play_result *result, const char *why)
+                     const enum play_result *result, const char *)
 {
     char text[LINE_BYTES];
-    (void)why;
     script.begun = true;
     script.in_step = !result;
     script.releasing = step->kind == DO_RELEASE;
@@ -132,11 +131,10 @@ static void tell_before_step(const struct labrpc_event *rpc)
     }
 }
 
-static void hear(void *unused, const struct event *event)
+static void hear(void *, const struct event *event)
 {
     char line[LINE_BYTES] = "";
     struct text text = {line, line + sizeof(line)};
-    (void)unused;
     if (!script.begun || lab_running()->body_done) {
         return;
     }

@@ -221,11 +221,10 @@ static void move_window(void)
     }
 }
 
-static void hear(void *unused, const struct event *event)
+static void hear(void *, const struct event *event)
 {
     const struct witness *w = traffic.w;
     const struct labrpc_event *rpc = event->rpc;
-    (void)unused;
     if (event->kind != EVENT_RPC || w->lab->body_done ||
         (rpc->what != LABRPC_SENT && rpc->what != LABRPC_RETURNED)) {
         return;

@@ -248,11 +248,10 @@ static void hear_rpc(const struct labrpc_event *rpc)
     }
 }
 
-static void hear(void *unused, const struct event *event)
+static void hear(void *, const struct event *event)
 {
     const struct witness *w = turning.w;
     int server = event->server;
-    (void)unused;
     if (w->lab->body_done) {
         return;
     }

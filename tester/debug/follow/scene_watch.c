@@ -116,9 +116,8 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
     thread->depth -= move == SIM_RETURNS && thread->depth > 0;
 }
 
-static void on_pause(enum sim_pause why, sim_ns deadline)
+static void on_pause(enum sim_pause why, sim_ns)
 {
-    (void)deadline;
     if (why != SIM_YIELDS) {
         struct watched_thread *thread = this_thread();
         thread->path.count = 0;
@@ -164,9 +163,8 @@ static void hear_rpc(const struct labrpc_event *rpc)
     }
 }
 
-static void hear(void *context, const struct event *event)
+static void hear(void *, const struct event *event)
 {
-    (void)context;
     if (event->kind == EVENT_RPC) {
         hear_rpc(event->rpc);
     } else if (event->kind == EVENT_APPLY && event->apply.what == APPLY_TAKEN) {

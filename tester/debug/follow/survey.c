@@ -221,9 +221,8 @@ static void finish(void)
     (void)!write(run.fd, survey, sizeof(*survey));
 }
 
-static void hear(void *context, const struct event *event)
+static void hear(void *, const struct event *event)
 {
-    (void)context;
     if (run.is_over) {
         return;
     }
@@ -249,9 +248,8 @@ static void hear(void *context, const struct event *event)
     }
 }
 
-void survey_begin(const void *unused, int fd)
+void survey_begin(const void *, int fd)
 {
-    (void)unused;
     run.fd = fd;
     run.spacing = 16;
     run.survey = lab_xcalloc(1, sizeof(*run.survey));

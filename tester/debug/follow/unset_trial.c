@@ -35,11 +35,9 @@ static void fill(struct suspect suspect, const void *address, size_t size)
 }
 
 /* The first block that a function ever runs is the one that begins it. */
-static void on_branch(enum sim_move move, uintptr_t pc, const void *address,
-                      size_t size)
+static void on_branch(enum sim_move, uintptr_t pc, const void *, size_t)
 {
     uintptr_t *slot = &run.plain_blocks[pc % BLOCK_SLOTS];
-    (void)move, (void)address, (void)size;
     if (*slot == pc) {
         return;
     }
@@ -113,19 +111,17 @@ static void on_fresh(void *address, size_t size)
     }
 }
 
-static void on_pause(enum sim_pause why, sim_ns deadline)
+static void on_pause(enum sim_pause, sim_ns)
 {
-    (void)why, (void)deadline;
     if (sim_probe_steps() > run.plan.last_step) {
         finish(sim_hash());
     }
 }
 
 /* Where a limit on CPU time ends a run differs from one trial to the next. */
-static void hear(void *context, const struct event *event)
+static void hear(void *, const struct event *event)
 {
     const struct sim_result *result = &lab_running()->verdict->run;
-    (void)context;
     if (event->kind == EVENT_END && result->end != SIM_CPU_LIMIT) {
         finish(result->hash);
     }

@@ -117,10 +117,9 @@ static void worker_stop(struct worker *worker, int status, const char *why)
     worker_forget(worker);
 }
 
-static void on_answer(evutil_socket_t fd, short what, void *context)
+static void on_answer(evutil_socket_t fd, short, void *context)
 {
     struct worker *worker = context;
-    (void)what;
     int size = evbuffer_read(worker->answer, fd, -1);
     if (size > 0 || (size < 0 && errno == EINTR)) {
         return;
@@ -246,10 +245,9 @@ static void on_request(struct evhttp_request *request, void *context)
     }
 }
 
-static void on_signal(evutil_socket_t number, short what, void *context)
+static void on_signal(evutil_socket_t number, short, void *context)
 {
     struct web *web = context;
-    (void)what;
     if (number != SIGCHLD) {
         event_base_loopbreak(web->base);
     }

@@ -23,11 +23,10 @@ static void play_and_look(struct cluster *c)
 }
 
 static void run_without_tape(const struct runner_job *job,
-                             struct verdict *verdict, void *context)
+                             struct verdict *verdict, void *)
 {
     struct lab_test test = *job->test;
     struct lab_run run = job->run;
-    (void)context;
     close(RUNNER_VERDICT_FD);
     played = job->test;
     test.body = play_and_look;

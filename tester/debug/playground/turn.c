@@ -33,11 +33,10 @@ enum {
 static const char scenario_name[] = "playground.json";
 
 /* Put what the page needs on the tape. Such events do not change the hash. */
-static void tell_step_end(const struct scenario_step *step,
+static void tell_step_end(const struct scenario_step *,
                           const enum play_result *result, const char *why)
 {
     struct flow_message message;
-    (void)step;
     if (!result) {
         return;
     }

@@ -64,10 +64,9 @@ static void find_stages(const struct lab_test *failing, bool any_test)
     }
 }
 
-static void make_draft(void *context, size_t number)
+static void make_draft(void *, size_t number)
 {
     struct shrink_plan *plan = &search.tried.plan;
-    (void)context;
     shard_draft(plan, search.stages[number % search.stage_count], search.run,
                 number);
     plan->head.patience_s = PATIENCE_S;

@@ -440,10 +440,9 @@ static void finish(void)
     emit_close(recording.end, sim_probe_offset(recording.block));
 }
 
-static void hear(void *context, const struct event *event)
+static void hear(void *, const struct event *event)
 {
     bool is_last = event->kind == EVENT_END || event->kind == EVENT_FAIL;
-    (void)context;
     if (recording.is_over) {
         return;
     }

@@ -213,12 +213,8 @@ static void take(struct branch branch)
     run.found->at[run.found->count++] = branch;
 }
 
-static void on_move(enum sim_move move, uintptr_t pc, const void *address,
-                    size_t size)
+static void on_move(enum sim_move, uintptr_t pc, const void *, size_t)
 {
-    (void)move;
-    (void)address;
-    (void)size;
     if (run.is_over) {
         return;
     }
@@ -243,9 +239,8 @@ static void on_move(enum sim_move move, uintptr_t pc, const void *address,
     *latest = block->row + 1U;
 }
 
-static void hear(void *context, const struct event *event)
+static void hear(void *, const struct event *event)
 {
-    (void)context;
     if (run.is_over) {
         return;
     }

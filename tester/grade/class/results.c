@@ -26,9 +26,8 @@ static json_t *terms_of_report(const json_t *report)
     return terms;
 }
 
-static bool was_graded(const json_t *report, const void *unused)
+static bool was_graded(const json_t *report, const void *)
 {
-    (void)unused;
     return grade_status_of(report) != GRADE_NOT_GRADED;
 }
 

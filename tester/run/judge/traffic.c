@@ -116,9 +116,8 @@ static void hear_tester(int server, bool to_server, struct record_type *type,
     bytes_free(&packed);
 }
 
-static void hear(void *unused, const struct event *event)
+static void hear(void *, const struct event *event)
 {
-    (void)unused;
     if (event->kind == EVENT_RPC && event->rpc->what == LABRPC_DELIVERED) {
         receives(event->rpc->to, event->rpc->content.size);
     } else if (event->kind == EVENT_RPC &&

@@ -10,9 +10,8 @@ static struct verdict *kept;
 static struct runner_job kept_job;
 
 static bool keep(const struct runner_job *job, const struct verdict *verdict,
-                 void *context)
+                 void *)
 {
-    (void)context;
     kept_job = *job;
     kept = lab_xmalloc(sizeof(*kept));
     *kept = *verdict;

@@ -173,9 +173,8 @@ static void call_plugin(void *plugin)
 }
 
 static void simulate(const struct runner_job *job, struct verdict *verdict,
-                     void *context)
+                     void *)
 {
-    (void)context;
     sim_run(&(struct sim_options){.seed = 1,
                                   .real = job->run.real,
                                   .cannot_return = runner_child_is_quiet},

@@ -19,9 +19,8 @@ struct cluster cluster = {.count = 1, .dir = "", .gauges = &gauges};
 static struct journal journal;
 static char folder[32], why[128];
 
-void give_up(const char *format, ...)
+void give_up(const char *, ...)
 {
-    (void)format;
     _exit(GAVE_UP);
 }
 

@@ -13,9 +13,8 @@ static void enter_build_folder(void)
     ck_assert_int_eq(chdir(plugin_path("")), 0);
 }
 
-static void append_and_get(struct raftlab_cluster *cluster, void *unused)
+static void append_and_get(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     struct raftlab_clerk *clerk = raftlab_clerk_new(cluster);
     struct bytes key = bytes_of_text("k");
     raftlab_put(clerk, key, bytes_of_text("a"));

@@ -175,9 +175,8 @@ static void spawn_nothing(void)
     raftlab_spawn(cluster, NULL, NULL);
 }
 
-static void join_all(struct raftlab_cluster *given, void *unused)
+static void join_all(struct raftlab_cluster *given, void *)
 {
-    (void)unused;
     raftlab_join_all(given);
 }
 
@@ -193,9 +192,8 @@ static void nest(void)
     raftlab_run_raft(&options, do_nothing, NULL);
 }
 
-static void put(struct raftlab_cluster *given, void *shared)
+static void put(struct raftlab_cluster *, void *shared)
 {
-    (void)given;
     raftlab_put(shared, empty, empty);
 }
 

@@ -122,9 +122,8 @@ START_TEST(a_service_takes_snapshots_only_with_a_limit)
 }
 END_TEST
 
-static void log_two_topics(struct raftlab_cluster *cluster, void *unused)
+static void log_two_topics(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     raftlab_sleep(cluster, SIM_MS);
     lab_log("apples", "one apple");
     lab_log("pears", "one pear");

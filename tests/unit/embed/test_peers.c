@@ -23,9 +23,8 @@ static void isolate(struct raftlab_cluster *cluster, int peer)
     raftlab_partition(cluster, RAFTLAB_PEER(peer));
 }
 
-static void heal(struct raftlab_cluster *cluster, int peer)
+static void heal(struct raftlab_cluster *cluster, int)
 {
-    (void)peer;
     raftlab_heal(cluster);
 }
 
@@ -96,9 +95,8 @@ static bool has_waited(sim_ns since, sim_ns timeout)
     return sim_now() - since >= timeout && sim_now() - since < 2 * timeout;
 }
 
-static void wait_in_vain(struct raftlab_cluster *cluster, void *unused)
+static void wait_in_vain(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     struct apply_msg msg;
     leader_of(cluster);
     raftlab_set_faults(cluster, (struct labrpc_faults){.drop = 1});
@@ -124,9 +122,8 @@ static void count_late(struct raftlab_cluster *cluster, void *count)
     ++*(int *)count;
 }
 
-static void join_twice(struct raftlab_cluster *cluster, void *unused)
+static void join_twice(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     int count = 0;
     for (int round = 1; round <= 2; round++) {
         raftlab_spawn(cluster, count_late, &count);
@@ -136,9 +133,8 @@ static void join_twice(struct raftlab_cluster *cluster, void *unused)
     }
 }
 
-static void restart_first(struct raftlab_cluster *cluster, void *unused)
+static void restart_first(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     raftlab_restart(cluster, 0);
 }
 

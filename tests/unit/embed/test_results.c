@@ -11,9 +11,8 @@
 #include "tests/support/rows.h"
 #include "tests/support/suites.h"
 
-static void sleep_briefly(struct raftlab_cluster *cluster, void *unused)
+static void sleep_briefly(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     raftlab_sleep(cluster, 250 * SIM_MS);
 }
 
@@ -56,17 +55,15 @@ static void put_once(struct raftlab_cluster *cluster)
                 bytes_of_text("v"));
 }
 
-static void lose_quorum(struct raftlab_cluster *cluster, void *unused)
+static void lose_quorum(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     raftlab_crash(cluster, 0);
     raftlab_crash(cluster, 1);
     put_once(cluster);
 }
 
-static void lose_clerks(struct raftlab_cluster *cluster, void *unused)
+static void lose_clerks(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     raftlab_clerk_new(cluster); /* so that the next one is not the first */
     raftlab_set_link(cluster, RAFTLAB_CLERKS, LABRPC_ANY_HOST,
                      (struct labrpc_faults){.drop = 1});
@@ -74,17 +71,15 @@ static void lose_clerks(struct raftlab_cluster *cluster, void *unused)
     put_once(cluster);
 }
 
-static void damage_state(struct raftlab_cluster *cluster, void *unused)
+static void damage_state(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     raftlab_crash(cluster, 0);
     persister_save_state(raftlab_persister(cluster, 0), bytes_of_text("junk"));
     raftlab_restart(cluster, 0);
 }
 
-static void damage_snapshot(struct raftlab_cluster *cluster, void *unused)
+static void damage_snapshot(struct raftlab_cluster *cluster, void *)
 {
-    (void)unused;
     raftlab_crash(cluster, 0);
     persister_save(raftlab_persister(cluster, 0), bytes_of_text(""),
                    bytes_of_text("junk"));

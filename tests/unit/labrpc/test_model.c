@@ -286,9 +286,8 @@ static void take_step(struct model_network *net, int i)
     }
 }
 
-static void play(void *unused)
+static void play(void *)
 {
-    (void)unused;
     for (int i = 0; i < SERVERS; i++) {
         make_server(&servers[i]);
     }

@@ -23,11 +23,10 @@ static void assert_ends(struct persister *ps, size_t offset, bool ok,
     ck_assert(bytes_equal(persister_borrow_state(ps), bytes_of_text(state)));
 }
 
-static void write_in_order(void *unused)
+static void write_in_order(void *)
 {
     struct persister *ps = persister_new();
     struct bytes snapshot = bytes_of_text("snapshot");
-    (void)unused;
     persister_slow(ps, SIM_SECOND);
     begin(ps, 0, "abc");
     begin(ps, 2, "xy");
@@ -51,10 +50,9 @@ START_TEST(writes_become_durable_in_order_when_they_end)
 }
 END_TEST
 
-static void fail_and_recover(void *unused)
+static void fail_and_recover(void *)
 {
     struct persister *ps = persister_new();
-    (void)unused;
     begin(ps, 0, "a");
     assert_ends(ps, 0, true, "a");
     persister_set_disk(ps, DISK_FAILING);
@@ -110,17 +108,15 @@ END_TEST
 
 static struct persister *misused;
 
-static void write_beyond(void *unused)
+static void write_beyond(void *)
 {
-    (void)unused;
     misused = persister_new();
     begin(misused, 0, "abc");
     begin(misused, 4, "x");
 }
 
-static void overtake(void *unused)
+static void overtake(void *)
 {
-    (void)unused;
     misused = persister_new();
     begin(misused, 0, "abc");
     persister_save_state(misused, bytes_of_text("x"));
@@ -149,11 +145,10 @@ static void write_twice(void *ps)
     begin(ps, 1, "b");
 }
 
-static void write_on_server(void *unused)
+static void write_on_server(void *)
 {
     struct persister *ps = persister_new();
     struct sim_node *node = sim_node_new("server", 2);
-    (void)unused;
     persister_slow(ps, SIM_SECOND);
 
     sim_node_boot(node);
@@ -177,7 +172,7 @@ START_TEST(an_observer_sees_whose_write_begins)
 }
 END_TEST
 
-static void compare_digests(void *unused)
+static void compare_digests(void *)
 {
     struct bytes none = {0}, x = bytes_of_text("x"), y = bytes_of_text("y");
     const struct persister_write writes[] = {
@@ -189,7 +184,6 @@ static void compare_digests(void *unused)
     };
     enum { COUNT = sizeof(writes) / sizeof(writes[0]) };
     uint64_t digests[COUNT];
-    (void)unused;
 
     for (int i = 0; i < COUNT; i++) {
         struct persister *ps = persister_new();

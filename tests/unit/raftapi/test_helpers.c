@@ -52,10 +52,9 @@ static bool is_locked_at_return(struct shop *shop)
     return is_locked(shop);
 }
 
-static void leave_locked_blocks(void *unused)
+static void leave_locked_blocks(void *)
 {
     struct shop shop = {.mu = PTHREAD_MUTEX_INITIALIZER};
-    (void)unused;
     ck_assert(is_locked_at_return(&shop) && !is_locked(&shop));
 
     for (int turn = 0;; turn++) {
@@ -90,11 +89,10 @@ static void add_amount(struct shop *shop, const int *amount)
     shop->sum += *amount;
 }
 
-static void start_typed_threads(void *unused)
+static void start_typed_threads(void *)
 {
     struct shop shops[1], *next = shops;
     int amount = 10;
-    (void)unused;
     open_shop(shops);
 
     LAB_THREAD_START(next++, add_amount, amount++);
@@ -157,10 +155,9 @@ START_TEST(a_stop_ends_every_wait_and_joins_the_threads)
     sim_ok((uint64_t)_i, SIM_RANDOM, start_and_stop, &pause_ms);
 }
 
-static void note_firings(void *owner, void *unused)
+static void note_firings(void *owner, void *)
 {
     struct shop *shop = owner;
-    (void)unused;
     pthread_mutex_lock(&shop->mu);
     while (timer_wait(&shop->threads, &shop->timer)) {
         ck_assert_int_lt(shop->firings, 4);
@@ -169,7 +166,7 @@ static void note_firings(void *owner, void *unused)
     pthread_mutex_unlock(&shop->mu);
 }
 
-static void move_timer(void *unused)
+static void move_timer(void *)
 {
     /* When to reset it, and to how many ms; 0 cancels. */
     static const uint64_t script[][2] = {
@@ -179,7 +176,6 @@ static void move_timer(void *unused)
     };
     struct shop shop;
     uint64_t begin = clock_ms();
-    (void)unused;
     open_shop(&shop);
     GROUP_START(&shop.threads, note_firings, 0);
     for (size_t i = 0; i < sizeof(script) / sizeof(script[0]); i++) {

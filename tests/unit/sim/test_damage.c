@@ -27,9 +27,8 @@ static void makes_the_check_crash(struct heap_span *span)
     span->blocks = NULL;
 }
 
-static void tries_again(int number)
+static void tries_again(int)
 {
-    (void)number;
 }
 
 static void makes_the_check_endless(struct heap_span *span)

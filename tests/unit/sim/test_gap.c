@@ -24,9 +24,8 @@ static void section(void)
 }
 
 /* Its gaps are before the second and the fourth section. */
-static void work(void *unused)
+static void work(void *)
 {
-    (void)unused;
     section();
     section();
     usleep(1000);
@@ -34,9 +33,8 @@ static void work(void *unused)
     section();
 }
 
-static void wait_for_worker(void *unused)
+static void wait_for_worker(void *)
 {
-    (void)unused;
     pthread_mutex_lock(&outer);
     while (sections < 4) {
         pthread_cond_wait(&finished, &outer);
@@ -58,10 +56,9 @@ static struct sim_node *start_worker(uint64_t nth)
     return node;
 }
 
-static void hold_each(void *unused)
+static void hold_each(void *)
 {
     static const int sections_before[] = {1, 3, 4};
-    (void)unused;
     for (uint64_t nth = 1; nth <= 3; nth++) {
         struct sim_node *node = start_worker(nth);
         ck_assert_int_eq(sections, sections_before[nth - 1]);
@@ -74,18 +71,16 @@ static void hold_each(void *unused)
     }
 }
 
-static void call_while_held(void *unused)
+static void call_while_held(void *)
 {
-    (void)unused;
     struct sim_node *node = start_worker(1);
     ck_assert(sim_node_call(node, "caller", wait_for_worker, NULL));
     ck_assert(!sim_node_holding(node));
     sim_node_free(node);
 }
 
-static void crash_while_held(void *unused)
+static void crash_while_held(void *)
 {
-    (void)unused;
     struct sim_node *node = start_worker(1);
     sim_node_crash(node);
     ck_assert(!sim_node_holding(node));

@@ -134,9 +134,8 @@ static void checks_a_rhythm(void)
     early += ++beats > 1000 && clock_ns() < beat;
 }
 
-static void loop(void *unused)
+static void loop(void *)
 {
-    (void)unused;
     if (job.holds) {
         pthread_mutex_lock(&outer);
     }
@@ -152,10 +151,9 @@ static void loop(void *unused)
     }
 }
 
-static void tester(void *unused)
+static void tester(void *)
 {
     struct sim_node *node = sim_node_new("server", 0);
-    (void)unused;
     mutex = outer = taken = (pthread_mutex_t)PTHREAD_MUTEX_INITIALIZER;
     rwlock = (pthread_rwlock_t)PTHREAD_RWLOCK_INITIALIZER;
     cond = (pthread_cond_t)PTHREAD_COND_INITIALIZER;

@@ -194,9 +194,8 @@ void values_test(struct cluster *c,
     client_free(c, v.reader);
 }
 
-static void restart_all(struct cluster *c, void *unused)
+static void restart_all(struct cluster *c, void *)
 {
-    (void)unused;
     shutdown_all(c);
     start_all(c);
 }

@@ -33,9 +33,8 @@ static bool wait_by(struct cluster *c, int server,
     return !is_snapshot_pending(c, server);
 }
 
-static void only_sleep(struct cluster *c, uint64_t ms)
+static void only_sleep(struct cluster *, uint64_t ms)
 {
-    (void)c;
     sleep_ms(ms);
 }
 

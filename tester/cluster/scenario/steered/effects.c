@@ -79,9 +79,8 @@ static bool meets(const struct watch *watch, const struct event *event)
     }
 }
 
-static void hear(void *unused, const struct event *event)
+static void hear(void *, const struct event *event)
 {
-    (void)unused;
     for (size_t i = watch_count; i-- > 0;) {
         if (event->at <= watches[i].ends && meets(&watches[i], event)) {
             forget(i);

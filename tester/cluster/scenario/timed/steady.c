@@ -74,19 +74,17 @@ static void offer_reads(struct cluster *c, void *argument)
     }
 }
 
-static void visit(struct cluster *c, void *unused)
+static void visit(struct cluster *c, void *)
 {
-    (void)unused;
     workload_visit(c, load.clerks);
     load.visitors--;
 }
 
 /* All clerks may wait at a deposed leader. Only new ones then write at its
  * successor, and read a stale value from it. */
-static void add_clerks(struct cluster *c, void *unused)
+static void add_clerks(struct cluster *c, void *)
 {
     enum { PERIOD_MS = 300, AT_ONCE = 6, IN_ALL = 40 };
-    (void)unused;
 
     for (int added = 0; added < IN_ALL && !load.stops; sleep_ms(PERIOD_MS)) {
         if (load.visitors < AT_ONCE &&
@@ -98,10 +96,8 @@ static void add_clerks(struct cluster *c, void *unused)
     }
 }
 
-static void stop_later(struct cluster *c, void *unused)
+static void stop_later(struct cluster *, void *)
 {
-    (void)c;
-    (void)unused;
     sleep_ms(load.for_ms);
     steady_stop();
 }

@@ -4,9 +4,8 @@
 #include "tester/cluster/oracle/oracle.h"
 #include "tests/support/suites.h"
 
-static void note_rule(void *context, const char *rule, const char *text)
+static void note_rule(void *context, const char *rule, const char *)
 {
-    (void)text;
     *(const char **)context = rule;
 }
 

@@ -49,9 +49,8 @@ static const struct attempt {
 static const struct attempt *attempt;
 static int transcript_fd;
 
-static void replay_attempt(void *unused)
+static void replay_attempt(void *)
 {
-    (void)unused;
     door_replay(transcript_fd, NULL, puppet_play);
     puppet_play(attempt->act);
     sim_fail(SIM_FAILED, "the act has read no argument");

@@ -107,9 +107,8 @@ static volatile sig_atomic_t failed_writes;
 
 /* Each write to the closed pipe raises this signal. So a loop that retries
  * fails the test at its second attempt, instead of hanging. */
-static void count_failed_write(int signal_number)
+static void count_failed_write(int)
 {
-    (void)signal_number;
     if (++failed_writes > 1) {
         _exit(1);
     }

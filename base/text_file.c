@@ -4,6 +4,7 @@
 #include "base/text_file.h"
 
 #include <errno.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,7 +50,7 @@ static struct encoding encoding_of(struct bytes raw)
     /* UTF-32 comes first: its little-endian mark begins like UTF-16's. */
     static const struct encoding wide[] = {
         {4, false}, {4, true}, {2, false}, {2, true}};
-    for (size_t i = 0; i < sizeof(wide) / sizeof(wide[0]); i++) {
+    for (size_t i = 0; i < countof(wide); i++) {
         if (raw.size >= wide[i].width &&
             (unit_at(raw.data, wide[i]) == 0xfeff ||
              (wide[i].width == 2 && is_unmarked_utf16(raw, wide[i])))) {

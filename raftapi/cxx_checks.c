@@ -1,6 +1,7 @@
 /* cxx_checks.c - reports the mistakes that the C++ compiler and library catch.
  * Layer: raftapi. The flags for C++ turn these checks on, and make the linker
  * rename their handlers: tester/run/cage/plugin_flags.c. */
+#include <stdcountof.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -45,7 +46,7 @@ static bool is_member_of(const char *function, const char *type)
 void precondition_failed(const char *, int, const char *function,
                          const char *condition)
 {
-    size_t count = sizeof(preconditions) / sizeof(preconditions[0]);
+    size_t count = countof(preconditions);
     for (size_t i = 0; function && condition && i < count; i++) {
         if (is_member_of(function, preconditions[i].type) &&
             strstr(condition, preconditions[i].condition)) {

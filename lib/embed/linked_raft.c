@@ -6,6 +6,7 @@
  * has the functions of harness/interposed_raft.c as watched_NAME. */
 #include "embed/code.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/cluster/harness/lab.h"
@@ -66,7 +67,7 @@ const struct sim_symbol *linked_raft(void)
 #define SYMBOL(name) {#name, LINKED(name)},
     const struct sim_symbol found[] = {
         EACH_FUNCTION(SYMBOL){"raft_rpcs", (void *)raft_rpcs}, {NULL, NULL}};
-    static struct sim_symbol kept[sizeof(found) / sizeof(found[0])];
+    static struct sim_symbol kept[countof(found)];
     return memcpy(kept, found, sizeof(found));
 }
 
@@ -79,7 +80,7 @@ uintptr_t linked_raft_wrapper(const char *name)
 {
 #define WRAPPER(function) {#function, __wrap_##function},
     static const struct sim_symbol wrappers[] = {EACH_FUNCTION(WRAPPER)};
-    for (size_t i = 0; i < sizeof(wrappers) / sizeof(wrappers[0]); i++) {
+    for (size_t i = 0; i < countof(wrappers); i++) {
         if (strcmp(name, wrappers[i].name) == 0) {
             return (uintptr_t)wrappers[i].address;
         }

@@ -4,6 +4,7 @@
  * here as to libc.c, but these reads are no scheduling points. */
 #include "sim/race/texts.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -203,7 +204,7 @@ uintptr_t race_text_function(const char *name)
         {"__isoc23_strtoull", (uintptr_t)watched_strtoul_c23},
     };
     bool is_missing = !real_strtol_c23 && strstr(name, "__isoc23_") == name;
-    for (size_t i = 0; !is_missing && i < sizeof(all) / sizeof(all[0]); i++) {
+    for (size_t i = 0; !is_missing && i < countof(all); i++) {
         if (strcmp(all[i].name, name) == 0) {
             return all[i].function;
         }

@@ -2,6 +2,7 @@
  * Layer: tester/cli. See appeal.h. */
 #include "tester/cli/appeal.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/cli/cmd.h"
@@ -68,7 +69,7 @@ static bool compare_stamps(const struct appeal *appeal, json_t *now)
         {"rubric_hash", "rubric and options"},
         {"build", "raftlab"}};
     restate_hash(appeal, now);
-    for (size_t i = 0; i < sizeof(stamps) / sizeof(stamps[0]); i++) {
+    for (size_t i = 0; i < countof(stamps); i++) {
         if (json_object_get(now, stamps[i][0]) ||
             json_object_get(claim, stamps[i][0])) {
             appeal_say("%s: %s", stamps[i][1],

@@ -3,6 +3,7 @@
 #include "tester/grade/sheet.h"
 
 #include <math.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -139,7 +140,7 @@ void mark_restore(struct mark *mark, const json_t *row)
         "belongs_to",     "blocked_by", "why",        "late_share",
         "partial_points", "gate",       "next_order", "prerequisite"};
     json_object_update(mark->details, (json_t *)row);
-    for (size_t i = 0; i < sizeof(derived) / sizeof(derived[0]); i++) {
+    for (size_t i = 0; i < countof(derived); i++) {
         json_object_del(mark->details, derived[i]);
     }
     mark->passed = (uint64_t)member_number(row, "passed");

@@ -2,6 +2,7 @@
  * Layer: tests. What is refused has a message that names the file. What is
  * accepted has items, and each of them can still run. A few tests stand in for
  * the registry, which would link the whole tester. Built by make fuzz. */
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -28,7 +29,7 @@ static const struct lab_test *const tests[] = {
     &(struct lab_test){.name = "TestA", .part = "2A", .points = 2},
     &(struct lab_test){.name = "TestB", .part = "2B", .points = 3},
     &(struct lab_test){.name = "TestC", .part = "own"}};
-enum { TESTS = sizeof(tests) / sizeof(tests[0]) };
+enum { TESTS = countof(tests) };
 
 const struct lab_test *const *lab_tests(size_t *count)
 {

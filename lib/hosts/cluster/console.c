@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <spawn.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -339,7 +340,7 @@ static unsigned read_servers(const char *verb, char **rest)
 
 static void act(const char *verb, char **rest)
 {
-    for (size_t i = 0; i < sizeof(actions) / sizeof(actions[0]); i++) {
+    for (size_t i = 0; i < countof(actions); i++) {
         if (strcmp(verb, actions[i].name) == 0) {
             unsigned set = read_servers(verb, rest);
             newest_side++;

@@ -4,6 +4,7 @@
 #include "hosts/cluster/session.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -202,7 +203,7 @@ static const struct command {
 
 static const struct command *find_command(struct bytes name)
 {
-    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+    for (size_t i = 0; i < countof(commands); i++) {
         if (is_word(name, commands[i].name)) {
             return &commands[i];
         }

@@ -2,6 +2,7 @@
  * Layer: tester/cluster/episode. See drawing.h. */
 #include "tester/cluster/episode/drawing.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -111,7 +112,7 @@ void draw_trigger(struct drawing *d, struct scenario_step *step)
         ON_REPLY,   ON_SAVE,        ON_APPLY,       ON_COMMIT};
     int nth = draw_log(d, 4);
     step->ms = 2 * HEARTBEAT_MS;
-    step->until = triggers[below(d, sizeof(triggers) / sizeof(triggers[0]))];
+    step->until = triggers[below(d, countof(triggers))];
     step->nth = nth > 1 && step->until != ON_COMMIT ? nth : 0;
 }
 

@@ -3,6 +3,7 @@
 #include "tester/cluster/harness/own.h"
 
 #include <stdarg.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -118,8 +119,7 @@ static void add_role(const struct test_entry *entry)
         .without_raft = true,
         .model = has_clerks ? &lin_kv : NULL,
     };
-    for (size_t i = 0; i < (has_clerks ? sizeof(ends) / sizeof(ends[0]) : 2);
-         i++) {
+    for (size_t i = 0; i < (has_clerks ? countof(ends) : 2); i++) {
         info.exports[i] = (struct role_export){
             text_of("%s_%s", kind, ends[i].name), ends[i].slot};
     }
@@ -196,7 +196,7 @@ static bool take_built_in_lab(struct lab_test *test)
         return wrong(test->own, ".kinds, .running and .setup are for the tests "
                                 "in the folder of your own lab");
     }
-    for (size_t i = 0; i < sizeof(labs) / sizeof(labs[0]); i++) {
+    for (size_t i = 0; i < countof(labs); i++) {
         if (strcmp(settings->lab ? settings->lab : "raft", labs[i].name) == 0) {
             test->service = labs[i].service;
             return true;

@@ -3,6 +3,7 @@
 #include "tester/cluster/tape/settings_table.h"
 
 #include <limits.h>
+#include <stdcountof.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -39,7 +40,7 @@ static const struct setting table[] = {
     {A_SWITCH, AT(by_kind), "by_kind", "--by-kind", NULL},
     {A_DURATION, AT(time_limit_s), "time_limit_s", "--time-limit", NULL},
 };
-enum { ROWS = sizeof(table) / sizeof(table[0]) };
+enum { ROWS = countof(table) };
 
 static_assert(
     (int)POLICY_WORDS == (int)SIM_POLICIES,

@@ -2,6 +2,7 @@
  * failure. Layer: tester/debug/diagnose. See forbidden_steps.h. */
 #include "tester/debug/diagnose/forbidden_steps.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -163,7 +164,7 @@ static bool is_about_leaders(const struct rule *rule)
         "no leader without a majority",
         "one leader",
     };
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < countof(names); i++) {
         if (rule == rule_built_in(names[i])) {
             return true;
         }

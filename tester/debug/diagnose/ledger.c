@@ -2,6 +2,7 @@
  * Layer: tester/debug/diagnose. See ledger.h. */
 #include "tester/debug/diagnose/ledger.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/debug/view/map.h"
@@ -53,7 +54,7 @@ static const char *own_name(const char *function)
     enum role service = lab_running()->test->service;
     const size_t slots[] = {SLOT(clerk_get), SLOT(clerk_put),
                             SLOT(clerk_append)};
-    for (size_t i = 0; i < sizeof(slots) / sizeof(slots[0]); i++) {
+    for (size_t i = 0; i < countof(slots); i++) {
         const char *own = role_function(service, slots[i]);
         if (own && strcmp(function, role_function(ROLE_KV, slots[i])) == 0) {
             return own;

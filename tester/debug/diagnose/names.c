@@ -5,6 +5,7 @@
  * guess unless guess.c has confirmed it, or the author has pasted the line. */
 #include "tester/debug/diagnose/witness.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/debug/view/forms.h"
@@ -37,7 +38,7 @@ static bool says_no(const char *name)
     static const char *const words[] = {"reject", "refus", "fail", "den",
                                         "nack"};
     bool found = false;
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+    for (size_t i = 0; i < countof(words); i++) {
         found |= strcasestr(name, words[i]) != NULL;
     }
     return found;

@@ -1,6 +1,7 @@
 /* operations.c - facts about the operations of a service's clerks.
  * Layer: tester/debug/diagnose. See ledger.h. Paper: section 8. The state of a
  * service is not visible, so nothing here says why a result is wrong. */
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/debug/diagnose/ledger.h"
@@ -288,7 +289,7 @@ static const char *const phases[] = {
     "between the handler's reply and its arrival",
     "between the arrival of the reply and the clerk's return",
 };
-enum { PHASES = sizeof(phases) / sizeof(phases[0]) };
+enum { PHASES = countof(phases) };
 
 /* False: the operation did not pass all phases in order. */
 static bool add_phases(const struct order *order, sim_ns sums[PHASES])

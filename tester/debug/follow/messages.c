@@ -3,6 +3,7 @@
 #include "tester/debug/follow/messages.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 
 #include "tester/debug/variables/emit.h"
 #include "tester/util/occurrences.h"
@@ -15,7 +16,7 @@ struct members members_of(struct record_type *type, struct bytes content)
 {
     struct members members = {.count = 0};
     struct wire_field field;
-    while (type && members.count < sizeof(members.at) / sizeof(members.at[0])) {
+    while (type && members.count < countof(members.at)) {
         struct record_member member = record_member(type, members.count);
         if (!member.name) {
             break;

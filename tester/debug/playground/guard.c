@@ -4,6 +4,7 @@
 
 #include <glob.h>
 #include <sodium.h>
+#include <stdcountof.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -21,7 +22,7 @@ bool guard_token(struct token *token)
 static bool is_loopback(const char *host)
 {
     static const char *const names[] = {"127.0.0.1", "localhost", "[::1]"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < countof(names); i++) {
         size_t length = strlen(names[i]);
         if (strncmp(host, names[i], length) == 0) {
             const char *port = host + length;
@@ -37,7 +38,7 @@ static bool is_loopback(const char *host)
 static bool is_same_origin(const char *origin, const char *host)
 {
     static const char *const schemes[] = {"http://", "https://"};
-    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
+    for (size_t i = 0; i < countof(schemes); i++) {
         size_t length = strlen(schemes[i]);
         if (strncmp(origin, schemes[i], length) == 0) {
             return strcmp(origin + length, host) == 0;

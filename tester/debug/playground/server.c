@@ -17,6 +17,7 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <signal.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -36,7 +37,7 @@ enum { HEADER_BYTES = 32768, IDLE_S = 60, ANSWER_FD = 3 };
 enum { REPLY_FORBIDDEN = 403, REPLY_CONFLICT = 409 };
 
 static const int signals[] = {SIGCHLD, SIGINT, SIGTERM, SIGHUP};
-enum { SIGNALS = sizeof(signals) / sizeof(signals[0]) };
+enum { SIGNALS = countof(signals) };
 
 struct worker {
     pid_t pid;                      /* 0: it has been waited for */
@@ -69,7 +70,7 @@ static void reply(struct evhttp_request *request, int status, const char *type,
         {"Referrer-Policy", "same-origin"},
         {"Content-Security-Policy", "frame-ancestors 'none'"},
     };
-    for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++) {
+    for (size_t i = 0; i < countof(headers); i++) {
         if (evhttp_add_header(evhttp_request_get_output_headers(request),
                               headers[i][0], headers[i][1]) != 0) {
             evhttp_send_error(request, HTTP_INTERNAL, NULL);

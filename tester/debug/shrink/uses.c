@@ -2,6 +2,7 @@
  * Layer: tester/debug/shrink. See uses.h. */
 #include "tester/debug/shrink/uses.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/cluster/oracle/command.h"
@@ -20,7 +21,7 @@ static const struct named_use {
 
 static unsigned use_of_name(const char *name)
 {
-    for (size_t i = 0; i < sizeof(named_uses) / sizeof(named_uses[0]); i++) {
+    for (size_t i = 0; i < countof(named_uses); i++) {
         if (strcmp(name, named_uses[i].name) == 0) {
             return named_uses[i].use;
         }

@@ -6,6 +6,7 @@
 #include <elfutils/libdw.h>
 #include <gelf.h>
 #include <limits.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -163,7 +164,7 @@ static bool is_generated(const char *name, const struct code_row *rows,
 {
     static const char *const prefixes[] = {"call_", "handle_", "lab_"};
     bool is_named = false;
-    for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
+    for (size_t i = 0; i < countof(prefixes); i++) {
         is_named |= text_begins_with(name, prefixes[i]);
     }
     for (size_t i = 1; i < count; i++) {

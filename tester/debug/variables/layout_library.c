@@ -3,6 +3,7 @@
  *
  * They are known by their standard names and their sizes. What their first
  * bytes hold is the same in libstdc++ and libc++, unless the sizes differ. */
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/debug/variables/layout_reading.h"
@@ -115,7 +116,7 @@ static void flatten_container(struct reading *in, struct shape *shape,
         return;
     }
 
-    for (size_t i = 0; i < sizeof(map_forms) / sizeof(map_forms[0]); i++) {
+    for (size_t i = 0; i < countof(map_forms); i++) {
         const struct map_form *form = &map_forms[i];
         if (!die_is_instance(type, form->name) ||
             leaf.size != form->size * WORD) {

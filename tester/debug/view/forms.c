@@ -3,6 +3,7 @@
 #include "tester/debug/view/forms.h"
 
 #include <ctype.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/random.h"
@@ -52,7 +53,7 @@ static const struct spelling {
      NAMES("last_included_term", "snapshot_term", "base_term")},
 #undef NAMES
 };
-enum { SPELLING_COUNT = sizeof(spellings) / sizeof(spellings[0]) };
+enum { SPELLING_COUNT = countof(spellings) };
 
 /* What may stand for a word of those names. */
 static const char *const variants[][2] = {
@@ -62,7 +63,7 @@ static const char *const variants[][2] = {
     {"leader", "ldr"},    {"granted", "grant"},     {"request", "req"},
     {"entries", "entry"}, {"success", "succeeded"},
 };
-enum { VARIANT_COUNT = sizeof(variants) / sizeof(variants[0]) };
+enum { VARIANT_COUNT = countof(variants) };
 
 /* The fields that the paper gives each record, without those of the sender. */
 static const unsigned wanted[FORMS] = {
@@ -284,7 +285,7 @@ static bool is_paper_name(const struct pair *pair)
         "pre_vote",     "request_pre_vote", "timeout_now",
         "other"};
     bool found = spelled(ANY, pair->paper, true, false) == FLAG;
-    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+    for (size_t i = 0; i < countof(others); i++) {
         found |= !pair->is_negated && has_words(pair->paper, others[i]);
     }
     return found || (!pair->is_negated &&

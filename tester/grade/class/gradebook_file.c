@@ -3,6 +3,7 @@
 #include "tester/grade/class/gradebook_file.h"
 
 #include <fnmatch.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/grade/class/class_list.h"
@@ -42,7 +43,7 @@ static struct columns canvas_columns(const struct gradebook *book)
     const struct table *table = &book->table;
     struct columns columns = {NULL, 0};
 
-    for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
+    for (size_t i = 0; i < countof(order); i++) {
         int number = table_column(table, order[i]);
         if (number >= 0) {
             *APPEND_TO(columns.at, columns.count) =

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fnmatch.h>
 #include <glob.h>
+#include <stdcountof.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -59,7 +60,7 @@ static bool is_of_old_release(const char *out)
     for (const char *at = out; *at != '\0'; at++) {
         text_add(&escaped, "%s%c", strchr("*?[\\", *at) ? "\\" : "", *at);
     }
-    for (size_t i = 0; !is && i < sizeof(traces) / sizeof(traces[0]); i++) {
+    for (size_t i = 0; !is && i < countof(traces); i++) {
         glob_t found;
         char *pattern = text_of("%s/%s", escaped, traces[i]);
         is = glob(pattern, GLOB_NOSORT, NULL, &found) == 0;
@@ -229,7 +230,7 @@ static json_t *given_options(const struct options *options)
         {"--gradebook", options->grade.gradebook},
     };
     json_t *given = json_object();
-    for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
+    for (size_t i = 0; i < countof(pairs); i++) {
         if (pairs[i][1]) {
             member_set_text(given, pairs[i][0], pairs[i][1]);
         }

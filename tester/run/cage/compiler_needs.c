@@ -2,6 +2,7 @@
  * Layer: tester/run/cage. See compiler_needs.h. */
 #include "tester/run/cage/compiler_needs.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "tester/run/cage/compiler.h"
@@ -264,7 +265,7 @@ static char *folders_of_binutils(void)
 {
     static const char *const names[] = {"ld", "as"};
     char *folders = lab_xstrdup("/usr/bin:/bin");
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < countof(names); i++) {
         char *path = compiler_find_program(names[i], true);
         if (path) {
             prepend_folder(&folders, path);

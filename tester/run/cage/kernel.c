@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <linux/landlock.h>
 #include <linux/seccomp.h>
+#include <stdcountof.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -42,7 +43,7 @@ uint64_t kernel_file_rights(void)
     };
     int version = kernel_landlock_version();
     uint64_t rights = 0;
-    for (size_t i = 0; i < sizeof(added) / sizeof(added[0]); i++) {
+    for (size_t i = 0; i < countof(added); i++) {
         rights |= version >= added[i].since ? added[i].rights : 0;
     }
     return rights;

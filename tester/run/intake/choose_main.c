@@ -3,6 +3,7 @@
 #include "tester/run/intake/chooser.h"
 
 #include <limits.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/run/intake/names.h"
@@ -102,7 +103,7 @@ static int64_t rank(const struct chooser *chooser, const struct source *source,
         parts_behind(chooser->assignment, source->name),
     };
     int64_t value = 0;
-    for (size_t i = 0; i < sizeof(criteria) / sizeof(criteria[0]); i++) {
+    for (size_t i = 0; i < countof(criteria); i++) {
         value = value * 32 + (criteria[i] < 31 ? criteria[i] : 31);
     }
     return value;

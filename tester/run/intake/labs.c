@@ -3,6 +3,7 @@
 #include "tester/run/intake/labs.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -30,7 +31,7 @@ static void add_built_in(const json_t *description)
         lab.needs |= role_of(description_word(description, "needs", i));
     }
     size_t at = lab.role == ROLE_RAFT ? rows : 0;
-    LAB_ASSERT(lab.role && rows + 1 < sizeof(table) / sizeof(table[0]));
+    LAB_ASSERT(lab.role && rows + 1 < countof(table));
     memmove(table + at + 1, table + at, (rows++ - at) * sizeof(table[0]));
     table[at] = lab;
 }
@@ -49,7 +50,7 @@ const struct lab *all_labs(void)
 void all_labs_add(struct lab lab)
 {
     all_labs();
-    LAB_ASSERT(rows + 1 < sizeof(table) / sizeof(table[0]));
+    LAB_ASSERT(rows + 1 < countof(table));
     table[rows++] = lab;
 }
 

@@ -3,6 +3,7 @@
 #include "tester/run/intake/names.h"
 
 #include <ctype.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/bytes.h"
@@ -89,7 +90,7 @@ static size_t without_long_mark(const char *stem)
     static const char *const marks[] = {" - ", " (", ".sync-conflict-",
                                         "-desktop-", "-laptop-"};
     size_t length = strlen(stem);
-    for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
+    for (size_t i = 0; i < countof(marks); i++) {
         const char *at = strcasestr(stem, marks[i]);
         if (at && at > stem && (size_t)(at - stem) < length) {
             length = (size_t)(at - stem);
@@ -220,7 +221,7 @@ static bool is_in_tester(const char *inner)
         "raftlab-x86_64", "raftlab-aarch64", "lab.mk"};
     bool is = strcmp(inner, "raftlab") == 0 ||
               (strncmp(inner, "labs/", 5) == 0 && strstr(inner, "/tests/"));
-    for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
+    for (size_t i = 0; i < countof(folders); i++) {
         is |= text_begins_with(inner, folders[i]);
     }
     for (const char *const *header = lab_headers; *header; header++) {

@@ -3,6 +3,7 @@
 #include "tester/run/intake/opt_out.h"
 
 #include <ctype.h>
+#include <stdcountof.h>
 #include <string.h>
 
 /* From "Common Function Attributes" and "Common Predefined Macros" in gcc's
@@ -42,8 +43,7 @@ static bool spares_race_detector(struct bytes rest)
     size_t at = 0, listed = 0;
     while (at < rest.size && text[at] != ')') {
         size_t length = 0;
-        for (size_t i = 0; is_quoted && i < sizeof(others) / sizeof(*others);
-             i++) {
+        for (size_t i = 0; is_quoted && i < countof(others); i++) {
             size_t own = strlen(others[i]);
             if (own <= rest.size - at && !memcmp(text + at, others[i], own)) {
                 length = own;
@@ -63,7 +63,7 @@ static bool spares_race_detector(struct bytes rest)
 const char *opt_out_name(struct bytes token, struct bytes rest)
 {
     bool is_string = contains(token, "\"");
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+    for (size_t i = 0; i < countof(names); i++) {
         if ((names[i].in_strings || !is_string) &&
             contains(token, names[i].name)) {
             return names[i].name;

@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/random.h"
@@ -247,7 +248,7 @@ static void define_by_macro(struct scan *scan)
         {"KV_CLERK", "clerk_make", "clerk_free", "clerk_get", "clerk_put",
          "clerk_append"},
     };
-    for (size_t i = 0; i < sizeof(macros) / sizeof(macros[0]); i++) {
+    for (size_t i = 0; i < countof(macros); i++) {
         for (const char *const *name = macros[i] + 1;
              *name && strcmp(scan->previous, macros[i][0]) == 0; name++) {
             note(scan->outline.defines, *name, scan->conditions == 0);

@@ -3,6 +3,7 @@
 #include "tester/run/process/cxx_functions.h"
 
 #include <dwarf.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -94,7 +95,7 @@ static bool is_library(Dwarf_Die *unit, const char *path)
         (directory && strstr(directory, "/libstdc++-v3"))) {
         return true;
     }
-    for (size_t i = 0; i < sizeof(ours) / sizeof(ours[0]); i++) {
+    for (size_t i = 0; i < countof(ours); i++) {
         if (text_ends_with(path, ours[i]) || strcmp(path, ours[i]) == 0) {
             return true;
         }

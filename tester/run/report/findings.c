@@ -2,6 +2,7 @@
  * Layer: tester/run/report. See findings.h. */
 #include "tester/run/report/findings.h"
 
+#include <stdcountof.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +20,7 @@ static const struct part {
     {"not_checked", "not checked", offsetof(struct findings, unread)},
     {"also_found", "also found", offsetof(struct findings, also_found)},
 };
-enum { PARTS = sizeof(parts) / sizeof(parts[0]) };
+enum { PARTS = countof(parts) };
 
 /* A buffer may have ended within a character. */
 static json_t *string_of(const char *text, size_t length)

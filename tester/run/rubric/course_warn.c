@@ -2,6 +2,7 @@
  * Layer: tester/run/rubric. See course.h. */
 #include "tester/run/rubric/course.h"
 
+#include <stdcountof.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -112,7 +113,7 @@ static void warn_of_cap(const struct course *course, const char *lab,
                   : course_has_folder(course, lab)
                       ? rubric_load(path, "", "", error, sizeof(error))
                       : NULL;
-    for (size_t i = 0; top && i < sizeof(settings) / sizeof(settings[0]); i++) {
+    for (size_t i = 0; top && i < countof(settings); i++) {
         if (!json_object_get(top, settings[i][0]) &&
             !json_object_get(changes, settings[i][0])) {
             text_add(&missing, "%s\"%s\": %s", missing ? ", " : "",

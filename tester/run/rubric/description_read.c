@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fnmatch.h>
+#include <stdcountof.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -195,7 +196,7 @@ static bool check_own(const json_t *lab, const char *folder, char *error)
         return false;
     }
     bool ok = true;
-    for (size_t k = 0; k < sizeof(lists) / sizeof(lists[0]); k++) {
+    for (size_t k = 0; k < countof(lists); k++) {
         for (size_t i = 0; ok && member_at(lab, lists[k], i); i++) {
             struct stat status;
             char *file =

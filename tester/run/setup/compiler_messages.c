@@ -2,6 +2,7 @@
  * Layer: tester/run/setup. See compiler_messages.h. */
 #include "tester/run/setup/compiler_messages.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,7 +41,7 @@ static const char *cut_bug_report(char *text)
         {"error: File size limit exceeded", "disk space"},
         {"command: File size limit exceeded", "disk space"},
     };
-    for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
+    for (size_t i = 0; i < countof(limits); i++) {
         char *at = strstr(text, limits[i][0]);
         if (at) {
             /* clang asks first, and then its driver names the limit. */

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <sodium.h>
+#include <stdcountof.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -83,7 +84,7 @@ bool course_start(const char *folder, enum dialect dialect)
                    {COURSE_UPLOADS, NULL},
                    {"hidden", NULL},
                    {"students", NULL}};
-    enum { ENTRIES = sizeof(entries) / sizeof(entries[0]) };
+    enum { ENTRIES = countof(entries) };
     size_t done = 0;
     mode_t mask = umask(077);
     while (done < ENTRIES &&

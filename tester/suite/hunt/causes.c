@@ -1,5 +1,6 @@
 /* causes.c - groups the new failures of a hunt.
  * Layer: tester/suite/hunt. See hunt.h. */
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -114,7 +115,7 @@ const char *feature_among(const struct hunt *hunt, unsigned uses)
     } features[] = {{USES_TRANSFERS, "raft_transfer", "transfers"},
                     {USES_READS, "raft_read", "reads"},
                     {USES_CHANGES, "raft_change", "membership changes"}};
-    for (size_t i = 0; i < sizeof(features) / sizeof(features[0]); i++) {
+    for (size_t i = 0; i < countof(features); i++) {
         if (!hunt->lab && uses & features[i].use &&
             sim_plugin_defines(hunt->impl.raft, features[i].function)) {
             return features[i].name;

@@ -3,6 +3,7 @@
 #include "tester/suite/hunt/hunt.h"
 
 #include <math.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -49,7 +50,7 @@ static bool suits_a_library(const struct lab_test *test)
     static const char *const parts[] = {"2C",      "E",     "S",
                                         "W",       "joint", "members",
                                         "partial", "reads", "transfer"};
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+    for (size_t i = 0; i < countof(parts); i++) {
         if (strcmp(test->part, parts[i]) == 0) {
             return !test->service;
         }

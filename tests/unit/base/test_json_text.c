@@ -1,6 +1,7 @@
 /* test_json_text.c - what hand-written JSON may have, and what stays wrong.
  * Layer: tests. */
 #include <check.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -45,7 +46,7 @@ SUITE(base_json_text)
     TCase *all = tcase_create("text");
     tcase_add_loop_test(
         all, only_comments_last_commas_and_empty_fractions_become_spaces, 0,
-        sizeof(cases) / sizeof(cases[0]));
+        countof(cases));
     suite_add_tcase(suite, all);
     return suite;
 }

@@ -1,6 +1,7 @@
 /* test_text_file.c - encodings, line ends and limits of the text reader.
  * Layer: tests. */
 #include <check.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -109,7 +110,7 @@ SUITE(base_text_file)
     Suite *suite = suite_create("base_text_file");
     TCase *all = tcase_create("text");
     tcase_add_loop_test(all, bytes_and_files_are_decoded_alike, 0,
-                        sizeof(cases) / sizeof(cases[0]));
+                        countof(cases));
     tcase_add_loop_test(all, the_limit_is_exact_for_files_and_pipes, 0, 4);
     tcase_add_loop_test(all, a_refusal_names_the_file_and_the_cause, 0, 3);
     tcase_add_test(all, trimming_keeps_indentation_and_empty_lines);

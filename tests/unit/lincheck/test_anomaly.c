@@ -1,5 +1,6 @@
 /* test_anomaly.c - the proofs that some transactions have no serial order.
  * Layer: tests. */
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -318,12 +319,12 @@ SUITE(lincheck_anomaly)
     TCase *proofs = tcase_create("proofs");
     tcase_set_timeout(proofs, 120);
     tcase_add_loop_test(proofs, a_proof_names_the_transactions_and_their_keys,
-                        0, sizeof(cases) / sizeof(cases[0]));
+                        0, countof(cases));
     tcase_add_loop_test(proofs, inference_agrees_with_the_search, 0,
-                        sizeof(workloads) / sizeof(workloads[0]));
+                        countof(workloads));
     tcase_add_loop_test(proofs, fifty_clients_need_no_search, 0, 4);
     tcase_add_loop_test(proofs, steps_are_printed_as_in_the_file, 0,
-                        sizeof(spellings) / sizeof(spellings[0]));
+                        countof(spellings));
     suite_add_tcase(suite, proofs);
     return suite;
 }

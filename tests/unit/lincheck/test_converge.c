@@ -1,6 +1,7 @@
 /* test_converge.c - histories of a grow-only set and of a counter.
  * Layer: tests. */
 #include <check.h>
+#include <stdcountof.h>
 
 #include "base/random.h"
 #include "lincheck/converge.h"
@@ -81,7 +82,7 @@ START_TEST(a_wrong_read_of_a_set_is_explained)
          "server 0 lists word 1 with 0 bytes, but the client gave it 1"},
         {"2", "x", "server 0 lacks word 1, which it acknowledged at 0.002 s"},
     };
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+    for (size_t i = 0; i < countof(rows); i++) {
         begin("word");
         update(0, true, 1, 0);
         update(0, false, 2, 0);

@@ -2,6 +2,7 @@
  * a hard key does not hide a violation.
  * Layer: tests. */
 #include <check.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -232,7 +233,7 @@ SUITE(lincheck_faithful)
     Suite *suite = suite_create("lincheck_faithful");
     TCase *all = tcase_create("faithful");
     tcase_add_loop_test(all, the_verdict_is_correct_and_survives_writing, 0,
-                        sizeof(cases) / sizeof(cases[0]));
+                        countof(cases));
     tcase_add_loop_test(all, mistakes_are_refused_rather_than_skipped, 0, 9);
     tcase_add_test(all, the_initial_value_and_json_have_types);
     tcase_add_test(all, a_hard_key_does_not_delay_an_easy_violation);

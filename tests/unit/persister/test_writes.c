@@ -1,6 +1,7 @@
 /* test_writes.c - writes that end later, or fail.
  * Layer: tests. */
 #include <check.h>
+#include <stdcountof.h>
 
 #include "persister/store.h"
 #include "sim/node.h"
@@ -182,7 +183,7 @@ static void compare_digests(void *)
         {.end = x, .snapshot = &x},
         {.end = x, .snapshot = &y},
     };
-    enum { COUNT = sizeof(writes) / sizeof(writes[0]) };
+    enum { COUNT = countof(writes) };
     uint64_t digests[COUNT];
 
     for (int i = 0; i < COUNT; i++) {

@@ -1,6 +1,7 @@
 /* test_helpers.c - the threads, timers and lists of lab_helpers.h.
  * Layer: tests. */
 #include <check.h>
+#include <stdcountof.h>
 
 #include "base/random.h"
 #include "raftapi/lab_helpers.h"
@@ -178,7 +179,7 @@ static void move_timer(void *)
     uint64_t begin = clock_ms();
     open_shop(&shop);
     GROUP_START(&shop.threads, note_firings, 0);
-    for (size_t i = 0; i < sizeof(script) / sizeof(script[0]); i++) {
+    for (size_t i = 0; i < countof(script); i++) {
         pass_time(&shop, begin + script[i][0]);
         if (script[i][1] > 0) {
             timer_reset(&shop.threads, &shop.timer, script[i][1]);

@@ -1,6 +1,7 @@
 /* test_damage.c - a failure is reported even if a wild pointer has damaged the
  * simulator's own records. Layer: tests. */
 #include <signal.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
@@ -89,8 +90,7 @@ SUITE(sim_damage)
 #ifndef SIM_ADDRESS_SANITIZER
     TCase *tc = tcase_create("damage");
     tcase_set_tags(tc, ALONE);
-    tcase_add_loop_test(tc, the_first_failure_is_kept, 0,
-                        sizeof(damages) / sizeof(damages[0]));
+    tcase_add_loop_test(tc, the_first_failure_is_kept, 0, countof(damages));
     suite_add_tcase(suite, tc);
 #endif
     return suite;

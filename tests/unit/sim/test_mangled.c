@@ -2,6 +2,8 @@
  * Layer: tests. */
 #include "tests/support/suites.h"
 
+#include <stdcountof.h>
+
 #include "sim/image/mangled.h"
 
 /* What g++ 12 emits, and symbols that are cut off. "": it has no plain name. */
@@ -36,8 +38,7 @@ SUITE(sim_mangled)
 {
     Suite *suite = suite_create("sim_mangled");
     TCase *all = tcase_create("mangled");
-    tcase_add_loop_test(all, a_name_is_plain_or_empty, 0,
-                        sizeof(names) / sizeof(names[0]));
+    tcase_add_loop_test(all, a_name_is_plain_or_empty, 0, countof(names));
     suite_add_tcase(suite, all);
     return suite;
 }

@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <semaphore.h>
+#include <stdcountof.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -301,14 +302,14 @@ SUITE(sim_polling)
     Suite *suite = suite_create("sim_polling");
     TCase *tc = tcase_create("polling");
     tcase_add_loop_test(tc, polling_is_cheap_prompt_and_noted, 0,
-                        sizeof(forms) / sizeof(forms[0]));
+                        countof(forms));
     tcase_add_test(tc, a_pause_ends_although_the_clock_is_stopped);
     tcase_add_test(tc, a_long_finite_loop_is_neither_slowed_nor_noted);
     tcase_add_test(tc, a_thread_that_holds_another_mutex_is_not_paused);
     tcase_add_test(tc, short_sleeps_keep_their_sum);
     tcase_add_test(tc, short_timeouts_keep_their_sum);
     tcase_add_loop_test(tc, a_thread_that_reads_the_clock_is_never_woken_early,
-                        0, sizeof(checking) / sizeof(checking[0]));
+                        0, countof(checking));
     tcase_add_test(tc, a_known_loop_is_recognized_on_every_stack);
     tcase_add_loop_test(tc, a_signal_ends_a_merged_wait_at_once, 0, 5);
     suite_add_tcase(suite, tc);

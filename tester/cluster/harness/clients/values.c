@@ -3,6 +3,7 @@
 #include "tester/cluster/harness/clients/values.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/cluster/harness/clients/versions.h"
@@ -55,7 +56,7 @@ static const struct sample {
     {"a value that was large at first", TEXT_OF("h-"), SHAPE("h", 270000),
      TEXT_OF("H")},
 };
-enum { SAMPLES = sizeof(samples) / sizeof(samples[0]) };
+enum { SAMPLES = countof(samples) };
 
 struct values {
     struct client *writer, *reader;

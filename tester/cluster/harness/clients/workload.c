@@ -2,6 +2,7 @@
  * Layer: tester/cluster/harness/clients. See workload.h. */
 #include "tester/cluster/harness/clients/workload.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -233,8 +234,7 @@ struct kv_workload *workload_new(struct cluster *c, int clients, int keys)
     struct kv_workload *workload = lab_xcalloc(1, sizeof(*workload));
     workload->user_count = clients;
     workload->key_count = keys;
-    workload->shares =
-        shares[lab_random(c, sizeof(shares) / sizeof(shares[0]))];
+    workload->shares = shares[lab_random(c, countof(shares))];
     workload->has_odd_values = chance_one_in(c, 2);
     draw_keys(c, workload);
     for (int i = 0; i < clients; i++) {

@@ -2,6 +2,7 @@
  * Layer: tests. */
 #include "tests/support/suites.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -14,7 +15,7 @@ static const char *const heads[] = {
     "for(char *at = name;@*at != ')' &&@strcmp(at, \"\\\"(\") != 0;@at++)",
     "for (int i = 0;@i < size(log);@i++) sum += log[i];",
 };
-enum { HEADS = sizeof(heads) / sizeof(heads[0]), BREAKS_MAX = 4 };
+enum { HEADS = countof(heads), BREAKS_MAX = 4 };
 
 /* `breaks` has a bit for each @. Returns the number of lines. */
 static uint32_t break_lines(char *text, unsigned breaks)

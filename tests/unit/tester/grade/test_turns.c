@@ -2,6 +2,7 @@
  * Layer: tests. The time in which a worker sleeps stands in for its work. */
 #include <check.h>
 #include <math.h>
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "base/random.h"
@@ -199,7 +200,7 @@ START_TEST(each_round_has_its_own_share)
         {TURN_REST, 10, 8, 0, 80},
         {TURN_REST, 10, 9, 0, 0}, /* they cannot all finish */
     };
-    for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++) {
+    for (size_t i = 0; i < countof(examples); i++) {
         struct budget budget = budget_begin(80);
         budget.slowness = 1;
 

@@ -2,6 +2,7 @@
  * Layer: tests. */
 #include "tests/support/suites.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/run/report/rules.h"
@@ -20,7 +21,7 @@ static bool may_be_a_statement(const char *name)
                                          "every ", "only ", "the ", "all "};
     bool may = strstr(name, " is ") || strstr(name, " are ") ||
                strstr(name, " never ");
-    for (size_t i = 0; i < sizeof(starts) / sizeof(starts[0]); i++) {
+    for (size_t i = 0; i < countof(starts); i++) {
         may |= text_begins_with(name, starts[i]);
     }
     return may;

@@ -3,6 +3,7 @@
 #include "tests/support/suites.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/run/intake/labs.h"
@@ -11,8 +12,6 @@
 #include "tester/run/rubric/description.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static const char *const names[][3] = {
     /* given, tidy, canonical */
@@ -191,14 +190,14 @@ SUITE(tester_intake)
     Suite *suite = suite_create("tester_intake");
     TCase *all = tcase_create("intake");
     tcase_add_loop_test(all, a_name_stays_inside_and_loses_what_browsers_add, 0,
-                        COUNT(names));
+                        countof(names));
     tcase_add_loop_test(all, an_outline_has_what_other_files_can_use, 0,
-                        COUNT(outlines));
+                        countof(outlines));
     tcase_add_loop_test(all, an_outline_has_the_names_that_macros_need, 0,
-                        COUNT(needed_by_macros));
+                        countof(needed_by_macros));
     tcase_add_loop_test(all,
                         files_of_cxx_clash_only_as_they_would_in_the_linker, 0,
-                        COUNT(cxx_pairs));
+                        countof(cxx_pairs));
     tcase_add_test(all, the_table_of_labs_agrees_with_the_handout);
     tcase_add_loop_test(all, each_shipped_skeleton_is_recognized, 0, 2);
     tcase_add_test(all, each_shipped_description_is_valid);

@@ -2,6 +2,7 @@
  * Layer: tests. */
 #include "tests/support/suites.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "tester/run/intake/outline.h"
@@ -46,8 +47,7 @@ SUITE(tester_opt_out)
 {
     Suite *suite = suite_create("tester_opt_out");
     TCase *names = tcase_create("names");
-    tcase_add_loop_test(names, names_count_only_in_code, 0,
-                        sizeof(cases) / sizeof(cases[0]));
+    tcase_add_loop_test(names, names_count_only_in_code, 0, countof(cases));
     suite_add_tcase(suite, names);
     return suite;
 }

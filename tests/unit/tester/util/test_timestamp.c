@@ -2,6 +2,7 @@
  * Layer: tests. The rules are those of docs/deadlines.md. */
 #include "tests/support/suites.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -57,7 +58,7 @@ SUITE(tester_timestamp)
     Suite *suite = suite_create("tester_timestamp");
     TCase *all = tcase_create("timestamp");
     tcase_add_loop_test(all, a_time_is_read_exactly_or_refused, 0,
-                        sizeof(cases) / sizeof(cases[0]));
+                        countof(cases));
     suite_add_tcase(suite, all);
     return suite;
 }

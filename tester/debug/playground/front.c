@@ -14,15 +14,12 @@
 #include "tester/util/text.h"
 
 /* tools/stories.py makes the second file from the first, and from stories/. */
-#define FILE_TEXT(name)                                                        \
-    ".incbin \"tester/debug/playground/" name "\"\n.byte 0\n"
-/* clang-format off */
-__asm__(".pushsection .rodata\n"
-        "front_lectures:\n" FILE_TEXT("lectures.json")
-        "front_recordings:\n" FILE_TEXT("recordings.json")
-        ".popsection");
-/* clang-format on */
-extern const char front_lectures[], front_recordings[];
+static const char front_lectures[] = {
+#embed "lectures.json" suffix(, )
+    '\0'};
+static const char front_recordings[] = {
+#embed "recordings.json" suffix(, )
+    '\0'};
 
 char *front_page(const char *impl, const struct scenario *first)
 {

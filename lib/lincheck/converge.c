@@ -8,6 +8,7 @@
 #include "lincheck/converge.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <uthash.h>
 
@@ -110,11 +111,12 @@ bool converge_update(struct convergence *history, struct converge_call call,
     LAB_ASSERT(call.server >= 0 && call.server < history->servers);
     struct update *update = find(history, is.id);
     if (!update) {
+        int64_t magnitude;
         if (is.amount == INT64_MIN ||
-            llabs(is.amount) > INT64_MAX - history->magnitude) {
+            ckd_add(&magnitude, history->magnitude, llabs(is.amount))) {
             return false;
         }
-        history->magnitude += llabs(is.amount);
+        history->magnitude = magnitude;
         update = add(history, call, is);
     }
     return update->is.amount == is.amount &&
@@ -225,7 +227,7 @@ static enum subsets seek_sum(struct convergence *history,
                 (struct summand){amount, i, false};
         }
     }
-    return __builtin_sub_overflow(finding->value, finding->expected, &rest)
+    return ckd_sub(&rest, finding->value, finding->expected)
                ? SUBSETS_NONE
                : subset_sum(history->summands, finding->open_count, rest);
 }

@@ -6,6 +6,7 @@
  * first. It takes linear time if each exceeds the sum of the smaller ones. */
 #include "lincheck/subset_sum.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #include "base/bytes.h"
@@ -96,7 +97,7 @@ enum subsets subset_sum(struct summand *summands, size_t count, int64_t value)
     for (size_t i = 0; i < count; i++) {
         lowest += summands[i].amount < 0 ? summands[i].amount : 0;
     }
-    if (__builtin_sub_overflow(value, lowest, &left) || left < 0) {
+    if (ckd_sub(&left, value, lowest) || left < 0) {
         return SUBSETS_NONE;
     }
     qsort(summands, count, sizeof(*summands), by_magnitude);

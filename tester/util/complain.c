@@ -3,6 +3,7 @@
 #include "tester/util/complain.h"
 
 #include <ctype.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -77,11 +78,10 @@ bool options_number(const char *text, uint64_t *number)
         if (text[i] < '0' || text[i] > '9') {
             return false;
         }
-        uint64_t digit = (uint64_t)(text[i] - '0');
-        if (value > (UINT64_MAX - digit) / 10) {
+        if (ckd_mul(&value, value, 10) ||
+            ckd_add(&value, value, text[i] - '0')) {
             return false;
         }
-        value = value * 10 + digit;
     }
     *number = value;
     return true;

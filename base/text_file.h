@@ -33,8 +33,9 @@ char *text_file_read(const char *path, const char *kind, size_t limit_bytes,
 
 /* The same without decoding. The caller frees raw->data. False: error says why,
  * and there is nothing to free. */
-bool text_file_read_raw(const char *path, const char *kind, size_t limit_bytes,
-                        struct bytes *raw, char *error, size_t error_bytes);
+[[nodiscard]] bool text_file_read_raw(const char *path, const char *kind,
+                                      size_t limit_bytes, struct bytes *raw,
+                                      char *error, size_t error_bytes);
 
 /* Remove the spaces and tabs at the end of each line, in place. The text has
  * `size` bytes and a final zero. Returns the new size. */

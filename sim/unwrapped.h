@@ -19,7 +19,7 @@
 /* Before mapping: let the handlers that this program has under another name
  * stay undefined. `bytes` are those of the file, and are changed. False: the
  * plug-in imports none of them, or links the sanitizer's library. */
-bool unwrapped_allow(const struct elf_file *elf, uint8_t *bytes);
+[[nodiscard]] bool unwrapped_allow(const struct elf_file *elf, uint8_t *bytes);
 
 /* If that was true, after mapping each image and before any of it runs. */
 void unwrapped_bind(const struct link_map *map);

@@ -53,8 +53,9 @@ struct converge_finding {
 
 /* Record an update when it is called. False: its id had another content, or the
  * absolute amounts reach 2^63. */
-bool converge_update(struct convergence *history, struct converge_call call,
-                     struct converge_update update);
+[[nodiscard]] bool converge_update(struct convergence *history,
+                                   struct converge_call call,
+                                   struct converge_update update);
 
 /* The call of such an update has returned. */
 void converge_acknowledge(struct convergence *history,

@@ -55,7 +55,7 @@ size_t txn_graph_memory(const struct txn_graph *graph);
 bool txn_graph_reaches(struct txn_graph *graph, uint32_t from, uint32_t to);
 
 /* False: the edge would close a cycle, and is not added. */
-bool txn_graph_add(struct txn_graph *graph, struct txn_edge edge);
+[[nodiscard]] bool txn_graph_add(struct txn_graph *graph, struct txn_edge edge);
 
 /* txn_graph_undo() removes the edges added since the last mark. */
 void txn_graph_mark(struct txn_graph *graph);

@@ -22,14 +22,14 @@
  * its options are known, each path means one file that exists, and the download
  * and the lists of people and times are as they were. An appeal
  * changes nothing and may not need every file, so it takes what it finds. */
-bool batch_command_recall_regrade(const struct command *command,
-                                  struct options *options);
-bool batch_command_recall_appeal(const struct command *command,
-                                 struct options *options);
+[[nodiscard]] bool batch_command_recall_regrade(const struct command *command,
+                                                struct options *options);
+[[nodiscard]] bool batch_command_recall_appeal(const struct command *command,
+                                               struct options *options);
 
 /* Make --out if need be, and wait until no other batch writes there. This
  * process then holds it until it ends. False: one line says why it cannot. */
-bool batch_command_hold(const char *out);
+[[nodiscard]] bool batch_command_hold(const char *out);
 
 /* Did the batch of an appeal inherit from another? Its times and extensions are
  * then not recalled. */
@@ -44,6 +44,6 @@ json_t *batch_command_now(const struct options *options);
 
 /* Before 0.10, a batch kept no hash of its download, so a change shows only
  * once the class has been read. False: a line says that it has changed. */
-bool batch_command_check_download(const struct roster *roster);
+[[nodiscard]] bool batch_command_check_download(const struct roster *roster);
 
 #endif

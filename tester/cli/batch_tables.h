@@ -27,9 +27,10 @@ enum kept_corrections {
 /* Add the copies of corrections in the batch's folder to those of the command
  * line. A file that is named again takes the place of its copy. Call it once.
  */
-bool batch_tables_take_corrections(const json_t *record, const char *folder,
-                                   enum kept_corrections use,
-                                   struct options *options);
+[[nodiscard]] bool batch_tables_take_corrections(const json_t *record,
+                                                 const char *folder,
+                                                 enum kept_corrections use,
+                                                 struct options *options);
 
 /* After that, and before the batch claims its folder, add the
  * "correction_files" and "old_tables" to its record, and let that name the
@@ -37,7 +38,7 @@ bool batch_tables_take_corrections(const json_t *record, const char *folder,
 void batch_tables_record(json_t *record, const char *out);
 
 /* Write those copies into the folder. */
-bool batch_tables_keep_corrections(const char *out);
+[[nodiscard]] bool batch_tables_keep_corrections(const char *out);
 
 /* Of the download or table that an option names, so that a regrade does not
  * take a later deadline's files for its own. It is empty for other options, and

@@ -7,7 +7,7 @@
  * that its file has now. The command line's times replace it if they are given
  * for the same PART, or both for none, unless the old table also has times for
  * a part that no new one has. False: a line says why a table cannot be read. */
-bool batch_times_compare(const char *folder, const char *value,
-                         bool *is_replaced);
+[[nodiscard]] bool batch_times_compare(const char *folder, const char *value,
+                                       bool *is_replaced);
 
 #endif

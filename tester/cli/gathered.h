@@ -13,7 +13,7 @@ extern const struct file_kind gathered_zip_kind;
  * .zip, or else to a folder. If the original is private, this sets the umask so
  * that the copy is too. False: one line was printed; if a file was in the way,
  * nothing was written. */
-bool gathered_write(const struct submission *submission, const char *from,
-                    const char *to);
+[[nodiscard]] bool gathered_write(const struct submission *submission,
+                                  const char *from, const char *to);
 
 #endif

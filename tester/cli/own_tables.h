@@ -5,6 +5,6 @@
 
 /* First in main(): add the tests, rules, labs and headers that are linked in
  * (labapi/test.h). False: one line says which declaration is wrong. */
-bool own_tables_fill(void);
+[[nodiscard]] bool own_tables_fill(void);
 
 #endif

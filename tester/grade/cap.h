@@ -28,7 +28,8 @@ extern const struct cap_words cap_words[];
 /* A worker's result and a row of a report have both counts, even if they are 0.
  * Reading fails if one is missing, which must never pass for 0. */
 void capping_write(struct capping_runs capping, json_t *row);
-bool capping_read(struct capping_runs *capping, const json_t *row);
+[[nodiscard]] bool capping_read(struct capping_runs *capping,
+                                const json_t *row);
 
 enum cap_reason cap_reason_of(const struct sheet *sheet,
                               const struct mark *mark);

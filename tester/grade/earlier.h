@@ -26,17 +26,18 @@ json_t *earlier_report_with_hash(const char *out, const char *hash);
 /* Write OUT/name, which is the copy of a table that the staff gave. Unless that
  * only adds rows, first keep the old content as the first free
  * OUT/earlier/STEM-NUMBER.csv, and say so. */
-bool earlier_replace_copy(const char *out, const char *name, const char *stem,
-                          struct bytes next);
+[[nodiscard]] bool earlier_replace_copy(const char *out, const char *name,
+                                        const char *stem, struct bytes next);
 
 /* Move OUT/reports/NAME to OUT/removed/NAME, or back if it is there. */
-bool earlier_set_aside(const char *out, const char *name);
-bool earlier_bring_back(const char *out, const char *name);
+[[nodiscard]] bool earlier_set_aside(const char *out, const char *name);
+[[nodiscard]] bool earlier_bring_back(const char *out, const char *name);
 
 /* Write the expanded rubric to OUT/rubrics/HASH.json, with copies of its
  * scenarios. Copy this program with its headers and its reference Raft to
  * programs/BUILD/ in the second folder. */
-bool earlier_keep_terms(const struct terms *terms, const char *programs);
+[[nodiscard]] bool earlier_keep_terms(const struct terms *terms,
+                                      const char *programs);
 
 /* A list of all files in OUT/rubrics, which the caller owns. It prints nothing.
  */

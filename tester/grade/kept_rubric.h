@@ -27,11 +27,13 @@ char *kept_rubric_scenario(const char *rubric, const char *scenario);
 
 /* Fill an empty rubric from options->grade.kept_rubric. The other options name
  * its origin, as for selection_rubric(). Free the rubric in any case. */
-bool kept_rubric_read(const struct options *options, struct rubric *rubric);
+[[nodiscard]] bool kept_rubric_read(const struct options *options,
+                                    struct rubric *rubric);
 
 /* A file that is named after a hash must give terms with that hash. A copy
  * under another name may give any. */
-bool kept_rubric_check(const char *path, const char *hash_of_terms);
+[[nodiscard]] bool kept_rubric_check(const char *path,
+                                     const char *hash_of_terms);
 
 /* The one lab of the course that the content of such a file fits, borrowed from
  * the course. NULL: none does, or several; nothing is printed. */

@@ -11,7 +11,7 @@
 
 /* Read the rubric of --spare, if that is given, and keep it until the process
  * ends. False: one line says what is wrong. */
-bool sparing_read(const struct options *options);
+[[nodiscard]] bool sparing_read(const struct options *options);
 
 /* How many seeds a test gets if the others get `asked`: from 1 to that. */
 uint64_t sparing_seeds(const struct lab_test *test, uint64_t asked);

@@ -29,7 +29,7 @@ static void try_name(const char *text)
     free(name_canonical(name));
     for (int layout = 0; name[0] != '\0' && layout < LAYOUTS; layout++) {
         struct entry_name parsed;
-        layout_parse((enum layout)layout, "a-submissions", name, &parsed);
+        (void)layout_parse((enum layout)layout, "a-submissions", name, &parsed);
     }
     free(path);
     free(again);
@@ -52,7 +52,7 @@ static void try_table(struct bytes content)
             char *cell = table_cell(&table, row, 0);
             LAB_ASSERT(json_array_size(json_array_get(table.rows, row)) <=
                        table.columns);
-            table_number(cell, &number);
+            (void)table_number(cell, &number);
             free(cell);
         }
     }

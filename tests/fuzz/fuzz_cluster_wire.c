@@ -37,7 +37,7 @@ static size_t pull(void *stream, void *to, size_t most)
 static void read_frames(struct bytes input, size_t step)
 {
     struct frame frame = {0}, inner = {0};
-    frame_read(pull, &(struct stream){input, step}, &frame);
+    (void)frame_read(pull, &(struct stream){input, step}, &frame);
     FREE(frame, &frame);
 
     struct bytes wire =

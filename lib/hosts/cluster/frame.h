@@ -23,6 +23,7 @@ typedef size_t frame_source(void *source, void *to, size_t most);
 /* Read a frame of any origin into an empty *frame, which the caller then owns.
  * False: the stream has ended, or its frame is too large or malformed, or it
  * went on without waiting for an answer. */
-bool frame_read(frame_source *pull, void *source, struct frame *frame);
+[[nodiscard]] bool frame_read(frame_source *pull, void *source,
+                              struct frame *frame);
 
 #endif

@@ -42,8 +42,8 @@ void journal_seal(uint8_t *record, size_t body_bytes, size_t position);
 /* Replay a file of any origin into an empty *saved, without a torn last record.
  * False: *saved is empty again. Then, or if a record was dropped, `why`
  * completes "The file ..."; otherwise it is empty. */
-bool journal_replay(struct bytes file, struct saved *saved, char *why,
-                    size_t why_bytes);
+[[nodiscard]] bool journal_replay(struct bytes file, struct saved *saved,
+                                  char *why, size_t why_bytes);
 
 /* ---- journal_file.c: these block on the disk -----------------------------*/
 
@@ -57,8 +57,9 @@ struct journal {
 struct journal journal_of(int folder, int server);
 
 /* As journal_replay(). After false, errno is ENOENT if there is no file. */
-bool journal_load(const struct journal *journal, struct saved *saved, char *why,
-                  size_t why_bytes);
+[[nodiscard]] bool journal_load(const struct journal *journal,
+                                struct saved *saved, char *why,
+                                size_t why_bytes);
 
 /* Replace the file atomically by one that holds just this; add a change to it.
  * Either is durable after true. After false, errno says why, and the journal

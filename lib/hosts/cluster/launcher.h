@@ -11,7 +11,7 @@
 
 /* Create or check cluster.dir, lock it, and write a new secret. A cluster.count
  * of 0 becomes that of the folder. Returns whether any server has saved. */
-bool folder_open(void);
+[[nodiscard]] bool folder_open(void);
 
 /* Warn if this server, which is down, will drop its last record. */
 void folder_warn_of_tear(int server);
@@ -57,7 +57,7 @@ bool console_listens(void);
 void console_begin(void);
 
 /* Read and obey commands. False: the user wants to quit. */
-bool console_read(void);
+[[nodiscard]] bool console_read(void);
 
 /* Report a new leader, and keep the table up to date. Call it often. */
 void console_refresh(void);

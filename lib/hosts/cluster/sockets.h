@@ -25,7 +25,7 @@ int socket_accept(int listener);
 int socket_dial(int port, int limit_s);
 
 /* Block until all is sent. False: the connection is of no more use. */
-bool socket_send(int fd, struct bytes bytes);
+[[nodiscard]] bool socket_send(int fd, struct bytes bytes);
 
 /* Block until some bytes arrive, and return their number. 0: the connection is
  * of no more use. */

@@ -42,8 +42,8 @@ void scene_begin(const void *plan, int fd);
 
 /* Take a scene from the cage: bound its numbers, and reduce its texts to
  * printable ASCII. False: it is none. */
-bool scene_read(struct scene *scene, struct bytes written,
-                const struct code_map *code);
+[[nodiscard]] bool scene_read(struct scene *scene, struct bytes written,
+                              const struct code_map *code);
 
 /* ---- Between these files -------------------------------------------------*/
 

@@ -81,6 +81,6 @@ void survey_begin(const void *unused, int fd);
 
 /* Take a survey from the cage: bound its numbers, and reduce its texts to
  * printable ASCII. False: it is none. */
-bool survey_read(struct survey *survey, struct bytes written);
+[[nodiscard]] bool survey_read(struct survey *survey, struct bytes written);
 
 #endif

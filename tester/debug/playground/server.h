@@ -17,7 +17,8 @@
  * is 0, it is the default port, and the only one that is served on all
  * addresses of a container. False: the server could not start or continue, and
  * one line says why. */
-bool playground_serve(const struct options *options,
-                      const struct scenario *first, int published_port);
+[[nodiscard]] bool playground_serve(const struct options *options,
+                                    const struct scenario *first,
+                                    int published_port);
 
 #endif

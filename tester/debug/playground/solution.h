@@ -15,8 +15,9 @@ struct digest solution_stamp(const struct options *options);
 /* Open the solution that has this stamp. Sources are compiled into the folder
  * `cache`, unless their plug-in is still there. False: the reason, such as the
  * compiler's messages, has been printed to standard error. */
-bool solution_open(const struct options *options, const struct digest *stamp,
-                   const char *cache, struct implementation *impl);
+[[nodiscard]] bool solution_open(const struct options *options,
+                                 const struct digest *stamp, const char *cache,
+                                 struct implementation *impl);
 
 /* Record the variables of a job that has ended with this verdict, as
  * variables_take() does. The build that reports lines is cached, too. A run

@@ -11,7 +11,7 @@
 #include <limits.h>
 
 /* Claim all three (util/outputs.h). False: one line was printed. */
-bool shrunk_files_claim(const char *stem, const char *option);
+[[nodiscard]] bool shrunk_files_claim(const char *stem, const char *option);
 
 /* If one of them is an input of the command, change STEM to a free STEM-N. */
 void shrunk_files_avoid_inputs(char stem[PATH_MAX]);
@@ -24,7 +24,8 @@ struct shrunk_backup {
 
 /* Copy those that exist to a free STEM-N, before they are written. End the
  * backup in any case. False: one line was printed. */
-bool shrunk_backup_begin(struct shrunk_backup *backup, const char *stem);
+[[nodiscard]] bool shrunk_backup_begin(struct shrunk_backup *backup,
+                                       const char *stem);
 
 /* Remove the copies of what has not changed, and print one line if any remain.
  * A picture is kept only with its scenario or tape. */

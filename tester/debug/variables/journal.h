@@ -159,7 +159,7 @@ struct journal {
 
 /* False: it is damaged, incomplete or too long, and the journal is empty. Free
  * it in any case. */
-bool journal_read(struct journal *journal, struct bytes content);
+[[nodiscard]] bool journal_read(struct journal *journal, struct bytes content);
 void journal_free(struct journal *journal);
 
 /* The name of a row; borrowed. */

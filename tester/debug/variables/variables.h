@@ -34,8 +34,9 @@ void recordable_close(struct recordable *solution);
 
 /* Let a job run the instrumented build, which this may have to compile. False:
  * there is none, or it would take seconds and the caller is not patient. */
-bool recordable_instrument(struct recordable *solution, bool is_patient,
-                           struct runner_job *job);
+[[nodiscard]] bool recordable_instrument(struct recordable *solution,
+                                         bool is_patient,
+                                         struct runner_job *job);
 
 enum want {
     WANT_FINAL,   /* the final values */

@@ -42,10 +42,10 @@ json_t *batch_absence(bool is_excused);
 json_t *batch_failure(void);
 
 /* After that, write feedback.zip and the pages, with the remarks so far. */
-bool batch_write_pages(struct batch *batch);
+[[nodiscard]] bool batch_write_pages(struct batch *batch);
 
 /* Write grades.csv, which shows that the batch has finished. */
-bool batch_write_grades(const struct batch *batch);
+[[nodiscard]] bool batch_write_grades(const struct batch *batch);
 
 /* Say how many were graded, and return the exit status. */
 int batch_conclude(const struct batch *batch);

@@ -10,7 +10,8 @@
  * submission. `scores` is the column for them if this is a grade book, in which
  * people then remember their row; otherwise it is -1. False: a line says what
  * is wrong. */
-bool class_list_merge(struct roster *roster, struct table *table, int scores);
+[[nodiscard]] bool class_list_merge(struct roster *roster, struct table *table,
+                                    int scores);
 
 /* The platform that exported this table, or LAYOUT_PLAIN. */
 enum layout class_list_origin(const struct table *table);

@@ -11,13 +11,13 @@
 #include "tester/grade/class/staff_rows.h"
 
 /* Read all files of --corrections. False: a line says which row is wrong. */
-bool corrections_read(const struct staff_tables *tables);
+[[nodiscard]] bool corrections_read(const struct staff_tables *tables);
 
 /* For another table with their columns. The first function adds the current row
  * to r->collected, as one about r->part and r->tests. The second applies that
  * list. False: likewise. */
-bool corrections_collect(struct reading *r);
-bool corrections_apply(const json_t *collected);
+[[nodiscard]] bool corrections_collect(struct reading *r);
+[[nodiscard]] bool corrections_apply(const json_t *collected);
 
 /* How many "tests" two corrections have in common. */
 size_t corrections_shared_tests(const json_t *one, const json_t *other);

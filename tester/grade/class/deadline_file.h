@@ -25,8 +25,8 @@ json_t *deadline_file_read(const char *folder, const char *name,
                            const char *advice);
 
 /* Replace that file atomically. False: a line says why the old one remains. */
-bool deadline_file_write(const char *folder, const char *name,
-                         json_t *deadline);
+[[nodiscard]] bool deadline_file_write(const char *folder, const char *name,
+                                       json_t *deadline);
 
 /* Is it an object, and has each member that it has the type that a deadline's
  * has? */

@@ -18,7 +18,8 @@ struct download {
 
 /* Fill an empty roster, which may stay empty. False: a line says what is wrong.
  * Free the roster in any case. */
-bool download_read(struct roster *roster, const struct download *download);
+[[nodiscard]] bool download_read(struct roster *roster,
+                                 const struct download *download);
 
 /* The layout of the entries that lie directly in a folder. */
 enum layout download_layout(const char *folder);

@@ -10,6 +10,7 @@
 
 /* Write OUT/feedback.zip from that and OUT/reports, with the names by which the
  * roster's platform finds each student. False: a line says why that failed. */
-bool feedback_zip_write(const struct roster *roster, const char *out);
+[[nodiscard]] bool feedback_zip_write(const struct roster *roster,
+                                      const char *out);
 
 #endif

@@ -20,7 +20,8 @@ struct table_file given_table_file(const struct options *options,
                                    const char *path);
 
 /* table_read() for the file that a path means. */
-bool given_table_read(struct table *table, const struct options *options,
-                      const char *path, const char *headings);
+[[nodiscard]] bool given_table_read(struct table *table,
+                                    const struct options *options,
+                                    const char *path, const char *headings);
 
 #endif

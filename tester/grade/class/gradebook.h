@@ -24,8 +24,9 @@ struct gradebook {
 /* Read --gradebook, and find --column. Without that, a term takes the
  * assignment that has the deadline's name as a word, and a batch the one with
  * the rubric's title. Free the book in any case. */
-bool gradebook_read(struct gradebook *book, const struct options *options,
-                    const char *title);
+[[nodiscard]] bool gradebook_read(struct gradebook *book,
+                                  const struct options *options,
+                                  const char *title);
 void gradebook_free(struct gradebook *book);
 
 /* Does the book excuse this person? If so, the second function adds them to

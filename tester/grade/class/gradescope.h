@@ -11,7 +11,8 @@
 /* Add the submitters and times of an export to a sorted roster. A standing gets
  * the extension that raftlab's autograder has applied, but in a form that
  * counts only after gradescope_grant_extensions(). */
-bool gradescope_read_export(struct roster *roster, const char *path);
+[[nodiscard]] bool gradescope_read_export(struct roster *roster,
+                                          const char *path);
 
 /* Give those extensions to the parts that are due at the tables' deadline. */
 void gradescope_grant_extensions(const struct staff_tables *tables);
@@ -22,7 +23,8 @@ void gradescope_remark_on_late_work(const struct staff_tables *tables);
 
 /* Put the time and any extension of an autograder's submission_metadata.json
  * into a standing, for one part or for all (""). */
-bool gradescope_read_submission(json_t *standing, const char *part,
-                                const char *path);
+[[nodiscard]] bool gradescope_read_submission(json_t *standing,
+                                              const char *part,
+                                              const char *path);
 
 #endif

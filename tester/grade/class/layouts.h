@@ -27,7 +27,7 @@ enum id_kind layout_id_kind(enum layout layout);
 
 /* False: this layout has no such entry. folder: the base name of the download's
  * folder. */
-bool layout_parse(enum layout layout, const char *folder, const char *entry,
-                  struct entry_name *parsed);
+[[nodiscard]] bool layout_parse(enum layout layout, const char *folder,
+                                const char *entry, struct entry_name *parsed);
 
 #endif

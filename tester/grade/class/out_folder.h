@@ -24,11 +24,11 @@ bool out_folder_is_usable(const struct options *options);
  * export at OUT_BOOK is first copied to OUT_EXPORT. It takes over `command`,
  * the record of its input (cli/batch_command.c), and `results`, which are those
  * of the last batch that finished (results.h). */
-bool out_folder_claim(const struct options *options, json_t *command,
-                      json_t *results);
+[[nodiscard]] bool out_folder_claim(const struct options *options,
+                                    json_t *command, json_t *results);
 
 /* Write OUT_BOOK, and record its content as the batch's own. */
-bool out_folder_write_book(const char *out, struct bytes content);
+[[nodiscard]] bool out_folder_write_book(const char *out, struct bytes content);
 
 /* Is OUT_BOOK there, as that function has left it? Nothing is printed. */
 bool out_folder_wrote_book(const char *out);
@@ -38,7 +38,7 @@ bool out_folder_has_corrections(const char *out);
 
 /* At the end of that batch, replace those results. The new ones are borrowed.
  */
-bool out_folder_finish(const char *out, json_t *results);
+[[nodiscard]] bool out_folder_finish(const char *out, json_t *results);
 
 /* The recorded results, which the caller owns. NULL: an earlier release wrote
  * the folder, or none did; nothing is printed. */

@@ -23,8 +23,9 @@ struct people *people_join(const json_t *deadlines);
 void people_free(struct people *people);
 
 /* Find the same person at another deadline. False: it does not list them. */
-bool people_find(const struct people *people, struct person_at who,
-                 size_t deadline, struct person_at *found);
+[[nodiscard]] bool people_find(const struct people *people,
+                               struct person_at who, size_t deadline,
+                               struct person_at *found);
 
 /* That entry of the record, borrowed. */
 const json_t *people_entry(const struct people *people, struct person_at who);
@@ -43,7 +44,7 @@ enum doubt_kind people_doubt(const struct people *people, struct person_at who,
 
 /* Do most of those who have one name at these two deadlines differ in this kind
  * of id, so that it was ignored? */
-bool people_ignore_ids(const struct people *people, size_t one, size_t other,
-                       enum id_kind kind);
+[[nodiscard]] bool people_ignore_ids(const struct people *people, size_t one,
+                                     size_t other, enum id_kind kind);
 
 #endif

@@ -31,26 +31,32 @@ bool records_is_time(const char *value);
 
 /* The roster holds a whole download. Fill in its standings, and warn about
  * whatever does not fit. */
-bool records_read_class(struct records *records, const struct terms *terms);
+[[nodiscard]] bool records_read_class(struct records *records,
+                                      const struct terms *terms);
 
 /* Read only --gradebook and --class, which may join submissions into one. */
-bool records_read_lists(struct records *records, const struct terms *terms);
+[[nodiscard]] bool records_read_lists(struct records *records,
+                                      const struct terms *terms);
 
 /* After that, fill in the standing of one student, without those warnings. */
-bool records_read_one(struct records *records, const struct terms *terms,
-                      const struct student *student);
+[[nodiscard]] bool records_read_one(struct records *records,
+                                    const struct terms *terms,
+                                    const struct student *student);
 
 /* A term takes the steps of records_read_class() one by one. The first two
  * depend only on the uploads, and come after the lists. The tables borrow from
  * both arguments. */
-bool records_add_list(struct records *records, const struct terms *terms,
-                      const char *path);
-bool records_read_times(struct records *records, const struct terms *terms);
+[[nodiscard]] bool records_add_list(struct records *records,
+                                    const struct terms *terms,
+                                    const char *path);
+[[nodiscard]] bool records_read_times(struct records *records,
+                                      const struct terms *terms);
 struct staff_tables records_tables(struct records *records,
                                    const struct terms *terms);
 
 /* After the decisions: complete each standing, and describe the deadline. */
-bool records_complete(struct records *records, const struct terms *terms);
+[[nodiscard]] bool records_complete(struct records *records,
+                                    const struct terms *terms);
 
 /* Add the submission at a path to an empty roster; NULL means the reference. */
 struct student *records_add_path(struct records *records, const char *path);

@@ -41,13 +41,13 @@ void resubmissions_keep_times(const struct resubmissions *found);
 
 /* Has all new code a time of its own, and all work that is marked as late a
  * late one? False: a line says how to confirm it in that table. */
-bool resubmissions_have_times(const struct resubmissions *found,
-                              const char *table);
+[[nodiscard]] bool resubmissions_have_times(const struct resubmissions *found,
+                                            const char *table);
 
 /* Is each earlier upload still there, replaced or withdrawn? False: likewise.
  */
-bool resubmissions_lose_nothing(const struct resubmissions *found,
-                                const char *table);
+[[nodiscard]] bool resubmissions_lose_nothing(const struct resubmissions *found,
+                                              const char *table);
 
 /* The list "replaced" of the new deadline, which the caller owns. */
 json_t *resubmissions_replaced(const struct resubmissions *found);

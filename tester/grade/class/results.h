@@ -49,6 +49,6 @@ void results_add_removed(struct results *results);
 
 /* Make them the folder's results. Call it last, when all other files have been
  * written. False: a line says why that failed, and the old ones remain. */
-bool results_keep(struct results *results);
+[[nodiscard]] bool results_keep(struct results *results);
 
 #endif

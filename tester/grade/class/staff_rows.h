@@ -48,7 +48,8 @@ struct reading *reading_skim(const struct staff_tables *tables,
 int reading_use_column(struct reading *r, const char *headings);
 
 /* Call read_row for each person of each row that says something. */
-bool reading_rows(struct reading *r, bool (*read_row)(struct reading *));
+[[nodiscard]] bool reading_rows(struct reading *r,
+                                bool (*read_row)(struct reading *));
 
 /* After that: has each row fitted somebody, or is only a part of the class
  * known?
@@ -56,14 +57,15 @@ bool reading_rows(struct reading *r, bool (*read_row)(struct reading *));
 bool reading_knows_all(const struct reading *r);
 
 /* Warn of rows that fit nobody, free the reading, and return ok. */
-bool reading_end(struct reading *r, bool ok);
+[[nodiscard]] bool reading_end(struct reading *r, bool ok);
 
 /* A cell of the current row, for the caller to free; "" for the column -1. */
 char *reading_cell(const struct reading *r, int column);
 bool cell_is_blank(const char *cell);
 
 /* Parse a time or "on time", and blame the current row if it is neither. */
-bool reading_time(const struct reading *r, const char *text, time_t *when);
+[[nodiscard]] bool reading_time(const struct reading *r, const char *text,
+                                time_t *when);
 
 /* That of the current person's submission, if there is one. It is borrowed. */
 json_t *reading_standing(const struct reading *r);
@@ -71,10 +73,10 @@ json_t *reading_standing(const struct reading *r);
 /* Set a member of that standing. One person must not get two values; of a
  * team's, the largest counts. So does the longest extension of several files.
  */
-bool reading_give(struct reading *r, const char *member, const char *part,
-                  time_t value);
-bool reading_give_time(struct reading *r, const char *member, const char *part,
-                       const char *text);
+[[nodiscard]] bool reading_give(struct reading *r, const char *member,
+                                const char *part, time_t value);
+[[nodiscard]] bool reading_give_time(struct reading *r, const char *member,
+                                     const char *part, const char *text);
 
 /* Read the row's free days, or its further days as seconds, from the column of
  * these headings. *value becomes -1 if the cell is blank. */
@@ -84,7 +86,8 @@ bool reading_give_time(struct reading *r, const char *member, const char *part,
 /* Read the row's extension for a part, from the columns of these headings. */
 #define HEADINGS_OF_DAYS      "days extension extensiondays extradays"
 #define HEADINGS_OF_LATE_DAYS "latedays latedaysleft freedays freelatedays"
-bool reading_extension(struct reading *r, const char *headings_of_until,
-                       const char *part);
+[[nodiscard]] bool reading_extension(struct reading *r,
+                                     const char *headings_of_until,
+                                     const char *part);
 
 #endif

@@ -31,8 +31,8 @@ struct staff_tables {
 };
 
 /* part: the one that the whole file is about, or "". */
-bool staff_tables_read_times(const struct staff_tables *tables,
-                             const char *path, const char *part);
+[[nodiscard]] bool staff_tables_read_times(const struct staff_tables *tables,
+                                           const char *path, const char *part);
 
 /* Is this file the grades.csv of a batch? */
 bool staff_tables_are_grades(const char *path);
@@ -41,13 +41,15 @@ bool staff_tables_are_grades(const char *path);
 bool staff_tables_is_worksheet(const struct table *table);
 
 /* In a whole class, a row that fits nobody is an error. */
-bool staff_tables_read_extensions(const struct staff_tables *tables,
-                                  const char *path);
+[[nodiscard]] bool
+staff_tables_read_extensions(const struct staff_tables *tables,
+                             const char *path);
 
 /* Add to a set, which is an object, the parts that a table of times names in
  * its own cells or headings. Only the rubric's documents are used. */
-bool staff_tables_add_timed_parts(const struct rubric *rubric, const char *path,
-                                  json_t *parts);
+[[nodiscard]] bool staff_tables_add_timed_parts(const struct rubric *rubric,
+                                                const char *path,
+                                                json_t *parts);
 
 /* The rubric's own spelling of a part, graded now or not; NULL if it has no
  * such part. The result is borrowed from the rubric. */

@@ -26,8 +26,8 @@ struct table {
 /* Read a file with commas, semicolons or tabs. The first row that has one of
  * the words in `headings` holds the headings, and the rows above it are a
  * title. Free the table in any case. */
-bool table_read(struct table *table, struct table_file file,
-                const char *headings);
+[[nodiscard]] bool table_read(struct table *table, struct table_file file,
+                              const char *headings);
 void table_free(struct table *table);
 
 /* A cell without the blanks around it; "" if there is none. The caller frees
@@ -53,6 +53,6 @@ int table_line(const struct table *table, size_t row);
 table_complain(const struct table *table, size_t row, const char *format, ...);
 
 /* Read a number such as "+2", "1.5", "1,5" or "1.5E+01", below a million. */
-bool table_number(const char *cell, double *number);
+[[nodiscard]] bool table_number(const char *cell, double *number);
 
 #endif

@@ -8,7 +8,7 @@
 
 /* Find the submissions and members that fit nobody on any list. False: no
  * submission fits anybody, and one line was printed. */
-bool unlisted_check(const struct roster *roster);
+[[nodiscard]] bool unlisted_check(const struct roster *roster);
 
 /* Find those whom a list of teams names, but the grade book does not. */
 void unlisted_check_book(const struct roster *roster);

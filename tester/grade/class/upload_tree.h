@@ -20,6 +20,6 @@ char *upload_tree_file(const char *path);
 
 /* Replace a folder by one with all that a grade can read. The copy has the same
  * hash, and appears whole or not at all. False: a line says why it does not. */
-bool upload_tree_copy(const char *path, const char *folder);
+[[nodiscard]] bool upload_tree_copy(const char *path, const char *folder);
 
 #endif

@@ -17,10 +17,10 @@ json_t *announce_last(const struct term *term, const struct due *due);
 
 /* Once all deadlines have handed over their results, name the files that have
  * changed, and record that. False: a line says why that failed. */
-bool announce(const struct term *term);
+[[nodiscard]] bool announce(const struct term *term);
 
 /* Only record them. An import hands over those of class/results.h instead,
  * which the conversion then reads. */
-bool announce_silently(const struct term *term);
+[[nodiscard]] bool announce_silently(const struct term *term);
 
 #endif

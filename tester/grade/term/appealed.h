@@ -21,6 +21,7 @@ char *appealed_course(const char *folder);
  * its lab, rubric, seeds and folder (grade.batch), and the sources if the
  * record has them. They borrow static memory. False: a line says what is wrong.
  */
-bool appealed_recall(const json_t *claim, struct options *options);
+[[nodiscard]] bool appealed_recall(const json_t *claim,
+                                   struct options *options);
 
 #endif

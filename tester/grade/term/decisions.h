@@ -21,12 +21,13 @@ bool decisions_have_cell(const struct table *table, size_t row,
                          const char *headings);
 
 /* Check the headings and the deadline of each row, and say which rows wait. */
-bool decisions_check(const struct term *term);
+[[nodiscard]] bool decisions_check(const struct term *term);
 
 /* Enter the corrections of one deadline into its standings. Add its extensions
  * and free days to the grants, for its people on that page of the scorebook. */
-bool decisions_read(const struct term *term, const struct due *due,
-                    const struct staff_tables *tables, size_t page,
-                    struct grants *grants);
+[[nodiscard]] bool decisions_read(const struct term *term,
+                                  const struct due *due,
+                                  const struct staff_tables *tables,
+                                  size_t page, struct grants *grants);
 
 #endif

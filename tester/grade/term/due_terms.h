@@ -27,8 +27,9 @@ struct due_terms {
 };
 
 /* Close them in any case. They must not move. */
-bool due_terms_open(struct due_terms *own, const struct term *term,
-                    const struct due *due);
+[[nodiscard]] bool due_terms_open(struct due_terms *own,
+                                  const struct term *term,
+                                  const struct due *due);
 void due_terms_close(struct due_terms *own);
 
 /* Set the members of a deadline from which due_terms_open() reads them again.
@@ -41,8 +42,9 @@ json_t *due_terms_tests(const struct due_terms *own);
 
 /* Give these options the seeds and the options of a recorded deadline. They
  * borrow the deadline and the array. */
-bool due_terms_recall(const json_t *deadline, uint64_t first_seeds[2],
-                      struct options *options);
+[[nodiscard]] bool due_terms_recall(const json_t *deadline,
+                                    uint64_t first_seeds[2],
+                                    struct options *options);
 
 /* Those options are the ones of an imported batch that decide its runs. The
  * command line's parser supplies this function, which stores one. */

@@ -12,13 +12,13 @@
 
 /* Begin both, and add the labs of the batches to a set. It stays empty if the
  * record has been made from these batches already. */
-bool import_begin(const struct term *term, json_t *labs);
+[[nodiscard]] bool import_begin(const struct term *term, json_t *labs);
 
 /* Add the batches of a lab, after those of the earlier labs. It needs the lab's
  * program. */
-bool import_lab(const struct term *term, const char *lab);
+[[nodiscard]] bool import_lab(const struct term *term, const char *lab);
 
 /* Complete the record. Unless this is a preview, move it into the course. */
-bool import_finish(const struct term *term);
+[[nodiscard]] bool import_finish(const struct term *term);
 
 #endif

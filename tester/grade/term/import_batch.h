@@ -9,6 +9,7 @@
 /* Copy its reports, rubrics, programs and sources, and add its class to the
  * `recorded` of its deadline, which is made if need be. The standings there
  * still have the staff's decisions. */
-bool import_batch(const struct term *term, const struct old_batch *batch);
+[[nodiscard]] bool import_batch(const struct term *term,
+                                const struct old_batch *batch);
 
 #endif

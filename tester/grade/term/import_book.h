@@ -7,7 +7,7 @@
 
 /* Join the books of those batches that belong to this deadline, after
  * import_batch() for each of them. False: a line says what is wrong. */
-bool import_book(const struct term *term, const struct due *due,
-                 const struct old_batch *all, size_t count);
+[[nodiscard]] bool import_book(const struct term *term, const struct due *due,
+                               const struct old_batch *all, size_t count);
 
 #endif

@@ -13,7 +13,8 @@ json_t *import_terms_deadline(const struct term *term,
 
 /* Write the batch's rubric and its scenarios into the deadline's folder of the
  * record. False: a line says why that failed. */
-bool import_terms_rubric(const struct term *term, const struct old_batch *batch,
-                         const char *folder);
+[[nodiscard]] bool import_terms_rubric(const struct term *term,
+                                       const struct old_batch *batch,
+                                       const char *folder);
 
 #endif

@@ -10,8 +10,9 @@
 /* Give each submission the hash in its report, and copy its sources into the
  * record if the batch's download still has that code. False: a line says why
  * that failed. */
-bool import_sources(const struct old_batch *batch, const struct due_terms *own,
-                    struct roster *roster);
+[[nodiscard]] bool import_sources(const struct old_batch *batch,
+                                  const struct due_terms *own,
+                                  struct roster *roster);
 
 /* Leave each submission with only the times that are its own. */
 void import_times(const struct term *term, const struct old_batch *batch,

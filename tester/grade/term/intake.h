@@ -27,15 +27,16 @@ bool intake_has_news(const struct term *term, const struct due *due);
 
 /* Do that for each deadline of a lab that has news. It needs the lab's program.
  */
-bool intake_lab(const struct term *term, const char *lab);
+[[nodiscard]] bool intake_lab(const struct term *term, const char *lab);
 
 /* Copy a submission, whose facts name its content, into a deadline's folder. */
-bool intake_keep_sources(const struct student *student, const char *folder);
+[[nodiscard]] bool intake_keep_sources(const struct student *student,
+                                       const char *folder);
 
 /* Copy the grade book that has been read, and set the deadline's "book". */
-bool intake_keep_book(const struct gradebook *book,
-                      const struct options *options, const char *folder,
-                      json_t *deadline);
+[[nodiscard]] bool intake_keep_book(const struct gradebook *book,
+                                    const struct options *options,
+                                    const char *folder, json_t *deadline);
 
 /* The heading that the course or the deadline's "book" gives its scores, or
  * NULL; borrowed. */

@@ -13,6 +13,6 @@
  * ones. Each deadline hands over its results (announce.h). Their "not_graded"
  * counts the uploads without a score. While the term is converting, they hand
  * over only their tallies (conversion.h). False: a line says what is wrong. */
-bool lab_grade(const struct term *term, const char *name);
+[[nodiscard]] bool lab_grade(const struct term *term, const char *name);
 
 #endif

@@ -17,8 +17,8 @@ struct old_batch {
 };
 
 /* Free the batch in any case. */
-bool old_batch_open(struct old_batch *batch, const struct term *term,
-                    const char *folder);
+[[nodiscard]] bool old_batch_open(struct old_batch *batch,
+                                  const struct term *term, const char *folder);
 void old_batch_free(struct old_batch *batch);
 
 /* Has it recorded its corrections, as from 0.9 on; its extensions, as from 0.8?

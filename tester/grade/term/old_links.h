@@ -12,7 +12,7 @@
 /* Does each link lead to one of these batches, with an earlier deadline? A
  * batch that has also graded later parts first gets the deadline that a link
  * names for it. False: a line says what is missing. */
-bool old_links_settle(const struct term *term, struct old_batch *all,
-                      size_t count);
+[[nodiscard]] bool old_links_settle(const struct term *term,
+                                    struct old_batch *all, size_t count);
 
 #endif

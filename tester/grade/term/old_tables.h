@@ -9,6 +9,7 @@
 
 /* Enter them into the standings from the files that the batch has named or
  * copied. False: a line says what is wrong. */
-bool old_tables_read(const struct old_batch *batch, struct staff_tables tables);
+[[nodiscard]] bool old_tables_read(const struct old_batch *batch,
+                                   struct staff_tables tables);
 
 #endif

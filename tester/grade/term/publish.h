@@ -17,7 +17,7 @@ char *publish_folder(const struct term *term, const struct due *due);
 bool publish_is_possible(const struct term *term);
 
 /* Bring the batch's `out` up to date, if it is not. */
-bool publish(struct batch *batch);
+[[nodiscard]] bool publish(struct batch *batch);
 
 /* Remove the folders of the deadlines that the term no longer has. */
 void publish_withdraw_others(const struct term *term);

@@ -45,8 +45,8 @@ struct term {
 
 /* The scratch folder is borrowed, and may be NULL. Close the term in any case.
  */
-bool term_open(struct term *term, const struct options *options,
-               const char *scratch);
+[[nodiscard]] bool term_open(struct term *term, const struct options *options,
+                             const char *scratch);
 void term_close(struct term *term);
 
 /* Has it uploads, now or in the record? */
@@ -90,8 +90,9 @@ char *term_store_of(const struct term *term, const struct due *due);
 
 /* Leave a result of one step for the later steps, or fetch it. The caller owns
  * the result. NULL: there is none; nothing is printed. */
-bool term_hand_over(const struct term *term, const struct due *due,
-                    const char *step, const json_t *result);
+[[nodiscard]] bool term_hand_over(const struct term *term,
+                                  const struct due *due, const char *step,
+                                  const json_t *result);
 json_t *term_take_over(const struct term *term, const struct due *due,
                        const char *step);
 

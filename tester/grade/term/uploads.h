@@ -22,8 +22,9 @@ struct uploads {
 /* Fill an empty roster with the submissions of all downloads there, which may
  * be unpacked into the term's scratch folder. False: a line says what is wrong.
  * Free the uploads and the roster in any case. */
-bool uploads_read(struct uploads *uploads, const struct term *term,
-                  const struct due *due, struct roster *roster);
+[[nodiscard]] bool uploads_read(struct uploads *uploads,
+                                const struct term *term, const struct due *due,
+                                struct roster *roster);
 void uploads_free(struct uploads *uploads);
 
 #endif

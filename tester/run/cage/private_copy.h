@@ -30,20 +30,23 @@ struct private_copy {
 
 /* Begin an empty copy, for a compiler that is to run in the copy of `folder`.
  * Close it in any case, which removes all of it. */
-bool private_copy_open(struct private_copy *copy, const char *folder);
+[[nodiscard]] bool private_copy_open(struct private_copy *copy,
+                                     const char *folder);
 void private_copy_close(struct private_copy *copy);
 
 /* Copy a regular file. A symbolic link is refused. */
-bool private_copy_add(const struct private_copy *copy, const char *path);
+[[nodiscard]] bool private_copy_add(const struct private_copy *copy,
+                                    const char *path);
 
 /* Add a file that has no original. */
-bool private_copy_write(const struct private_copy *copy, const char *path,
-                        struct bytes content);
+[[nodiscard]] bool private_copy_write(const struct private_copy *copy,
+                                      const char *path, struct bytes content);
 
 /* Read a regular file in `output`, and follow no link. The caller frees the
  * content in any case. False: errno says why, and nothing was printed. */
-bool private_copy_read_output(const struct private_copy *copy, const char *name,
-                              struct bytes *content);
+[[nodiscard]] bool private_copy_read_output(const struct private_copy *copy,
+                                            const char *name,
+                                            struct bytes *content);
 
 /* Make a compiler's messages name the originals, in place. */
 void private_copy_name_originals(const struct private_copy *copy, char *text);

@@ -30,14 +30,14 @@ struct upload {
 
 /* Read a folder, an archive or a single source. False: the machine failed, and
  * errno says how. Free the upload in any case. */
-bool upload_read(struct upload *upload, const char *path);
+[[nodiscard]] bool upload_read(struct upload *upload, const char *path);
 void upload_free(struct upload *upload);
 
 /* For a caller that finds the files itself: begin an empty upload, and add a
  * file under a tidy name. False: the machine failed, and errno says how. */
 void upload_begin(struct upload *upload);
-bool upload_add_file(struct upload *upload, const char *path, const char *name,
-                     const struct stat *about);
+[[nodiscard]] bool upload_add_file(struct upload *upload, const char *path,
+                                   const char *name, const struct stat *about);
 
 /* Remove what "make handin" has written (lab_folders.h) from the sources and
  * archives, because it is older than the files from which it was made. */
@@ -53,7 +53,7 @@ void upload_use_output(struct upload *upload);
 bool upload_has_archives(const struct upload *upload);
 
 /* Add their contents. All archives of an upload share one limit. */
-bool upload_open_archives(struct upload *upload);
+[[nodiscard]] bool upload_open_archives(struct upload *upload);
 
 /* The name of an archive that was not opened, or NULL; borrowed. */
 const char *upload_closed_archive(const struct upload *upload);

@@ -17,7 +17,7 @@ struct lab_place {
 
 /* Read the folder of a lab, and then those of the labs that it needs. False:
  * one line says why that failed. Free the upload in any case. */
-bool workplace_read(struct upload *upload, const struct lab_place *places,
-                    size_t count);
+[[nodiscard]] bool workplace_read(struct upload *upload,
+                                  const struct lab_place *places, size_t count);
 
 #endif

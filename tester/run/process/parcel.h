@@ -12,11 +12,12 @@ struct parcel_fds {
 
 /* Send without blocking; the caller still owns its descriptors. Returns false
  * with errno on failure, and never raises SIGPIPE. */
-bool parcel_send(int socket, void *data, size_t size, struct parcel_fds fds);
+[[nodiscard]] bool parcel_send(int socket, void *data, size_t size,
+                               struct parcel_fds fds);
 
 /* Wait for a message of this size. The caller owns the descriptors. Returns
  * false if the sender has closed its end or is gone. */
-bool parcel_receive(int socket, void *data, size_t size,
-                    struct parcel_fds *fds);
+[[nodiscard]] bool parcel_receive(int socket, void *data, size_t size,
+                                  struct parcel_fds *fds);
 
 #endif

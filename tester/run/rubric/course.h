@@ -30,10 +30,11 @@ struct course {
 
 /* Read the course's file, and check all but the rubrics. False: error says what
  * is wrong. Free the course in any case. */
-bool course_open(struct course *course, const char *folder);
+[[nodiscard]] bool course_open(struct course *course, const char *folder);
 
 /* The same for a text that stands in for the file. */
-bool course_parse(struct course *course, const char *folder, const char *text);
+[[nodiscard]] bool course_parse(struct course *course, const char *folder,
+                                const char *text);
 
 void course_free(struct course *course);
 
@@ -50,8 +51,8 @@ json_t *course_description(struct course *course, const char *lab);
 
 /* Fill an empty rubric with that of a lab which course_lab() has returned.
  * False: the rubric's error says what is wrong. Free it in any case. */
-bool course_rubric(const struct course *course, const char *lab,
-                   struct rubric *rubric);
+[[nodiscard]] bool course_rubric(const struct course *course, const char *lab,
+                                 struct rubric *rubric);
 
 /* For course_rubric(): labs are compiled together, so each gets the course's
  * dialect. False: the rubric names another, and its error says so. */
@@ -93,6 +94,7 @@ bool course_is_overlooked(const char *option);
 
 /* For course_rubric(). False: rubric->error says which scenario is misplaced.
  */
-bool course_check_scenarios(const struct course *course, struct rubric *rubric);
+[[nodiscard]] bool course_check_scenarios(const struct course *course,
+                                          struct rubric *rubric);
 
 #endif

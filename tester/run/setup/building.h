@@ -14,8 +14,8 @@
 /* Read the submission names[0] for the rubric that the options name, if any,
  * and say which files it has. False: one line says why it cannot be compiled.
  * Free it in any case. */
-bool building_read(const struct options *options,
-                   struct submission *submission);
+[[nodiscard]] bool building_read(const struct options *options,
+                                 struct submission *submission);
 
 /* These block, print the compiler's messages, write options->output_path, and
  * return the exit status of "raftlab build". */

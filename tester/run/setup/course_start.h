@@ -7,6 +7,6 @@
 
 /* Close an empty folder to other accounts, and fill it, with a new secret and
  * key. False: one line was printed, and the folder is empty again. */
-bool course_start(const char *folder, enum dialect dialect);
+[[nodiscard]] bool course_start(const char *folder, enum dialect dialect);
 
 #endif

@@ -13,10 +13,12 @@
 enum { KEPT_NAME_BYTES = sizeof("faults-1a2b3c4d.json") };
 
 /* Write it to this path. False: one line was printed. */
-bool scenario_save(const struct scenario *scenario, const char *path);
+[[nodiscard]] bool scenario_save(const struct scenario *scenario,
+                                 const char *path);
 
 /* Write it, and store its name. False: one line was printed. */
-bool scenario_keep(const struct scenario *scenario, char name[KEPT_NAME_BYTES]);
+[[nodiscard]] bool scenario_keep(const struct scenario *scenario,
+                                 char name[KEPT_NAME_BYTES]);
 
 /* The path of the scenario with this name, for the caller to free. NULL: none
  * lies beside the last failure, or the current folder has a file of that name.

@@ -29,7 +29,7 @@ struct subject {
  * serves. Blocks while that is built, and exits with status 2 if that fails
  * or the words belong to different programs.
  * False: one line says what is wrong with the course or the install. */
-bool lab_program_enter(struct subject subject);
+[[nodiscard]] bool lab_program_enter(struct subject subject);
 
 /* The path of the raftlab that can enter any lab, which a course's own program
  * cannot. The caller frees it. */

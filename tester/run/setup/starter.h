@@ -22,15 +22,18 @@
 /* These four write into an empty folder all of its files, or none. `lab` is a
  * description (run/rubric/description.h), and cxx asks for a skeleton in C++.
  * A later lab gets the dialect of the first. */
-bool starter_first_lab(const char *folder, const json_t *lab, bool cxx,
-                       enum dialect dialect);
-bool starter_later_lab(const char *folder, const json_t *lab, bool cxx);
-bool starter_handout_lab(const char *folder, const json_t *lab,
-                         const char *sources, enum dialect dialect);
+[[nodiscard]] bool starter_first_lab(const char *folder, const json_t *lab,
+                                     bool cxx, enum dialect dialect);
+[[nodiscard]] bool starter_later_lab(const char *folder, const json_t *lab,
+                                     bool cxx);
+[[nodiscard]] bool starter_handout_lab(const char *folder, const json_t *lab,
+                                       const char *sources,
+                                       enum dialect dialect);
 
 /* An adapter for a Raft library, and a folder of docs/protocol.md. */
-bool starter_host(const char *folder, enum dialect dialect);
-bool starter_protocol(const char *folder, bool cxx, enum dialect dialect);
+[[nodiscard]] bool starter_host(const char *folder, enum dialect dialect);
+[[nodiscard]] bool starter_protocol(const char *folder, bool cxx,
+                                    enum dialect dialect);
 
 /* The description of the lab at the top of a learner's folder; static. */
 const json_t *starter_top_lab(const char *top);
@@ -40,11 +43,11 @@ const json_t *starter_top_lab(const char *top);
 bool starter_can_connect(const char *top);
 
 /* Check that, and write STARTER_LOCAL anew, for this program. */
-bool starter_connect(const char *top);
+[[nodiscard]] bool starter_connect(const char *top);
 
 /* Also replace the make rules and flags of each lab by today's, in the dialect
  * that it has. A file that differs is kept under another name, which is
  * printed. */
-bool starter_update(const char *top);
+[[nodiscard]] bool starter_update(const char *top);
 
 #endif

@@ -54,10 +54,11 @@ struct baseline {
 /* Add the findings of a file, without the failures that the baseline has
  * already. False: it is unchanged, and error has one line that begins with the
  * name. */
-bool baseline_read(struct baseline *baseline, const char *path,
-                   char error[BASELINE_ERROR_BYTES]);
-bool baseline_parse(struct baseline *baseline, const char *name,
-                    struct bytes text, char error[BASELINE_ERROR_BYTES]);
+[[nodiscard]] bool baseline_read(struct baseline *baseline, const char *path,
+                                 char error[BASELINE_ERROR_BYTES]);
+[[nodiscard]] bool baseline_parse(struct baseline *baseline, const char *name,
+                                  struct bytes text,
+                                  char error[BASELINE_ERROR_BYTES]);
 
 /* Sort it, and return the file's text for the caller to free. Findings with
  * neither a failure nor a scenario are left out. */

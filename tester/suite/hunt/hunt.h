@@ -119,7 +119,8 @@ struct runner_job hunt_job(const struct hunt *hunt, const struct hunted *hunted,
                            uint64_t seed);
 
 /* Run these jobs, unless the time is up, and count their verdicts. */
-bool hunt_run(struct hunt *hunt, const struct runner_job *jobs, size_t count);
+[[nodiscard]] bool hunt_run(struct hunt *hunt, const struct runner_job *jobs,
+                            size_t count);
 
 /* ---- known.c ------------------------------------------------------------*/
 
@@ -136,7 +137,7 @@ bool known_replay(struct hunt *hunt);
 size_t known_settle(struct hunt *hunt, FILE *to);
 
 /* Add a cause that has been described to the baseline. */
-bool known_add(struct hunt *hunt, const struct cause *cause);
+[[nodiscard]] bool known_add(struct hunt *hunt, const struct cause *cause);
 
 /* ---- causes.c -----------------------------------------------------------*/
 

@@ -42,8 +42,8 @@ void building_begin_option(struct building *b, const char *option,
 /* wrong: the result of a function of fault_values.h. */
 bool building_is_parsed(const struct building *b, const char *wrong);
 
-bool building_read_time(struct building *b, const char *text, int most_ms,
-                        int *ms);
+[[nodiscard]] bool building_read_time(struct building *b, const char *text,
+                                      int most_ms, int *ms);
 
 void building_add_step(struct building *b, int64_t ms,
                        struct scenario_step step);
@@ -54,7 +54,7 @@ void building_add_fault(struct building *b, struct scenario_step step);
 /* ---- timed_options.c -----------------------------------------------------*/
 
 /* Add the steps of all options that have times. */
-bool building_read_all_timed(struct building *b,
-                             const struct fault_options *options);
+[[nodiscard]] bool building_read_all_timed(struct building *b,
+                                           const struct fault_options *options);
 
 #endif

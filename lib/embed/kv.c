@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+#include "base/owned.h"
 #include "tester/cluster/harness/clients/clients.h"
 #include "tester/cluster/harness/partition.h"
 
@@ -115,9 +116,8 @@ void embed_end_clerks(struct cluster *c)
 void embed_release_clerks(void)
 {
     while (embed_cluster.clerks) {
-        struct raftlab_clerk *clerk = embed_cluster.clerks;
+        OWNED struct raftlab_clerk *clerk = embed_cluster.clerks;
         embed_cluster.clerks = clerk->next;
         bytes_free(&clerk->got);
-        free(clerk);
     }
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "base/text.h"
 #include "tester/cluster/tape/head.h"
 #include "tester/cluster/tape/write.h"
@@ -85,9 +86,8 @@ static int keep_tape(const struct ended_run *ended,
 
 static void put_word(struct text *text, const char *before, const char *word)
 {
-    char *quoted = text_for_shell(word);
+    OWNED char *quoted = text_for_shell(word);
     text_put(text, "%s%s", before, quoted);
-    free(quoted);
 }
 
 static void put_tape(struct text *text, const struct ended_run *ended,
@@ -101,7 +101,7 @@ static void put_tape(struct text *text, const struct ended_run *ended,
     }
 
     static const struct file_kind tape = {"a tape", .begins = TAPE_MAGIC "*"};
-    char *path = tape_path(ended, result->hash);
+    OWNED char *path = tape_path(ended, result->hash);
     int error = 0;
     if (!file_kind_may_replace(&tape, path)) {
         text_put(text,
@@ -112,18 +112,16 @@ static void put_tape(struct text *text, const struct ended_run *ended,
         text_put(text, "\nits tape cannot be written to %s: %s", path,
                  strerror(error));
     } else if (code_has(ended->code, ORIGIN_PROGRAM)) {
-        char *absolute = realpath(path, NULL);
+        OWNED char *absolute = realpath(path, NULL);
         put_word(text, "\nnext, in the folder of that code: raftlab why ",
                  absolute ? absolute : path);
         text_put(text, " --impl .");
-        free(absolute);
     } else {
         put_word(text, "\nnext: raftlab why ", path);
         if (ended->options->impl) {
             put_word(text, " --impl ", ended->options->impl);
         }
     }
-    free(path);
 }
 
 /* ---- The verdict --------------------------------------------------------*/

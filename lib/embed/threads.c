@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <utlist.h>
 
+#include "base/owned.h"
 #include "tester/util/text.h"
 
 /* catching.hpp; NULL in a program without C++. */
@@ -75,10 +76,9 @@ void raftlab_join_all(struct raftlab_cluster *cluster)
 
     cluster->is_joining = true;
     while (cluster->tasks) {
-        struct task *task = cluster->tasks;
+        OWNED struct task *task = cluster->tasks;
         join(task->helper);
         LL_DELETE(cluster->tasks, task);
-        free(task);
     }
     cluster->is_joining = false;
 }

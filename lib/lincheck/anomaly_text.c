@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "lincheck/explain.h"
 #include "lincheck/list.h"
 #include "lincheck/txn_text.h"
@@ -125,7 +126,7 @@ void anomaly_put_dependency(struct text *to, const struct lin_history *history,
 size_t *anomaly_transactions(const struct lin_history *history,
                              const struct lin_anomaly *anomaly, size_t *count)
 {
-    bool *is_named = lab_xcalloc(history->count, sizeof(*is_named));
+    OWNED bool *is_named = lab_xcalloc(history->count, sizeof(*is_named));
     size_t *ops = lab_xcalloc(2 * anomaly->length + 2, sizeof(*ops));
     is_named[anomaly->suspect] = is_named[anomaly->witness] = true;
     for (size_t i = 0; i < anomaly->length; i++) {
@@ -141,7 +142,6 @@ size_t *anomaly_transactions(const struct lin_history *history,
             ops[(*count)++] = op;
         }
     }
-    free(is_named);
     return ops;
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "lincheck/model.h"
 #include "lincheck/model_registers.h"
 
@@ -23,7 +24,7 @@ bool is_linearization(const struct lin_history *history,
                       const struct numbering *items, const size_t *order,
                       size_t count)
 {
-    bool *is_used = lab_xcalloc(items->count + 1, sizeof(*is_used));
+    OWNED bool *is_used = lab_xcalloc(items->count + 1, sizeof(*is_used));
     int64_t now = INT64_MIN;
     for (size_t i = 0; i < count; i++) {
         const struct lin_op *op = &history->ops[order[i]];
@@ -36,7 +37,6 @@ bool is_linearization(const struct lin_history *history,
         LAB_ASSERT(is_used[i] ||
                    history->ops[items->values[i]].ret == LIN_OPEN);
     }
-    free(is_used);
 
     return history->model == &lin_registers
                ? registers_replay(history, order, count)

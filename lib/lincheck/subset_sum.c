@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 
 enum { STEPS_MOST = 10000000, STEPS_FOR_SECOND = 10000 };
 
@@ -101,10 +102,7 @@ enum subsets subset_sum(struct summand *summands, size_t count, int64_t value)
         return SUBSETS_NONE;
     }
     qsort(summands, count, sizeof(*summands), by_magnitude);
-    struct place *places = places_of(summands, count);
-    size_t *picks = lab_xcalloc(count + 1, sizeof(*picks));
-    enum subsets found = search(summands, count, places, picks, left);
-    free(picks);
-    free(places);
-    return found;
+    OWNED struct place *places = places_of(summands, count);
+    OWNED size_t *picks = lab_xcalloc(count + 1, sizeof(*picks));
+    return search(summands, count, places, picks, left);
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 
 struct txn_link {
     struct txn_edge edge;
@@ -182,7 +183,8 @@ struct txn_edge *txn_graph_cycle(struct txn_graph *graph,
 {
     const struct txn *txns = graph->table->txns;
     uint32_t suffix = graph->table->count;
-    struct txn_edge *reached_by = lab_xcalloc(suffix, sizeof(*reached_by));
+    OWNED struct txn_edge *reached_by =
+        lab_xcalloc(suffix, sizeof(*reached_by));
     size_t queued = 0;
     graph->visit++;
     enqueue(graph, closing, reached_by, &queued);
@@ -207,7 +209,6 @@ struct txn_edge *txn_graph_cycle(struct txn_graph *graph,
     for (size_t i = *length, at = closing.from; i-- > 0; at = cycle[i].from) {
         cycle[i] = reached_by[at];
     }
-    free(reached_by);
     return cycle;
 }
 
@@ -228,7 +229,7 @@ static int by_end(const void *left, const void *right)
 uint32_t *txn_graph_by_latest(const struct txn_graph *graph)
 {
     const struct txn_table *table = graph->table;
-    struct end *ends = lab_xcalloc(table->count + 1, sizeof(*ends));
+    OWNED struct end *ends = lab_xcalloc(table->count + 1, sizeof(*ends));
     uint32_t *sorted = lab_xcalloc(table->count + 1, sizeof(*sorted));
     for (uint32_t i = 0; i < table->count; i++) {
         ends[i] = (struct end){graph->nodes[i].latest, table->txns[i].op, i};
@@ -237,7 +238,6 @@ uint32_t *txn_graph_by_latest(const struct txn_graph *graph)
     for (uint32_t i = 0; i < table->count; i++) {
         sorted[i] = ends[i].txn;
     }
-    free(ends);
     return sorted;
 }
 
@@ -246,8 +246,9 @@ uint32_t *txn_graph_by_latest(const struct txn_graph *graph)
 size_t *txn_graph_order(struct txn_graph *graph, size_t *count)
 {
     const struct txn_table *table = graph->table;
-    uint32_t *sorted = txn_graph_by_latest(graph);
-    uint32_t *next_link = lab_xcalloc(table->count + 1, sizeof(*next_link));
+    OWNED uint32_t *sorted = txn_graph_by_latest(graph);
+    OWNED uint32_t *next_link =
+        lab_xcalloc(table->count + 1, sizeof(*next_link));
     size_t *order = lab_xcalloc(table->count + 1, sizeof(*order));
     graph->visit++;
     *count = 0;
@@ -270,7 +271,5 @@ size_t *txn_graph_order(struct txn_graph *graph, size_t *count)
             graph->stack[depth++] = next;
         }
     }
-    free(sorted);
-    free(next_link);
     return order;
 }

@@ -39,6 +39,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "lincheck/linearization.h"
 #include "lincheck/numbering.h"
 #include "lincheck/txn_graph.h"
@@ -219,7 +220,8 @@ static struct lin_dependency dependency_of(const struct inference *in,
 static void blame_cycle(struct inference *in, struct txn_edge closing)
 {
     size_t length;
-    struct txn_edge *edges = txn_graph_cycle(&in->graph, closing, &length);
+    OWNED struct txn_edge *edges =
+        txn_graph_cycle(&in->graph, closing, &length);
     struct lin_dependency *cycle = lab_xcalloc(length, sizeof(*cycle));
     size_t first = likeliest_fault(edges, length);
     for (size_t i = 0; i < length; i++) {
@@ -233,7 +235,6 @@ static void blame_cycle(struct inference *in, struct txn_edge closing)
         .cycle = cycle,
         .length = length,
     };
-    free(edges);
 }
 
 static void add_edge(struct inference *in, struct txn_edge edge)
@@ -400,7 +401,7 @@ static void place_all_certain(struct inference *in)
  * the return of the operation `blocked` is preferred to later ones. */
 static void infer(struct inference *in, size_t blocked)
 {
-    uint32_t *returns = txn_graph_by_latest(&in->graph);
+    OWNED uint32_t *returns = txn_graph_by_latest(&in->graph);
     for (uint32_t i = 0; i < in->table.count && goes_on(in); i++) {
         const struct txn *txn = &in->table.txns[returns[i]];
         size_t first = in->unseen_count;
@@ -419,7 +420,6 @@ static void infer(struct inference *in, size_t blocked)
         }
     }
     place_all_certain(in);
-    free(returns);
 }
 
 /* ---- Finding a serial order ----------------------------------------------*/
@@ -477,7 +477,8 @@ static bool guess_the_rest(struct inference *in)
 
 static bool place_by_zones(struct inference *in)
 {
-    struct txn_zone *zones = txn_zones_find(&in->table, &in->graph.budget);
+    OWNED struct txn_zone *zones =
+        txn_zones_find(&in->table, &in->graph.budget);
     bool fits = true;
     for (size_t i = 0; i < in->unseen_count && fits && goes_on(in); i++) {
         struct unseen unseen = in->unseen[i];
@@ -486,7 +487,6 @@ static bool place_by_zones(struct inference *in)
         fits = txn_graph_add(&in->graph, placed(in, unseen, is_after));
     }
 
-    free(zones);
     return fits && goes_on(in);
 }
 
@@ -569,7 +569,7 @@ bool lin_anomaly_find(const struct lin_history *history,
     if (history->model != &lin_registers) {
         return false;
     }
-    uint32_t *ops = lab_xcalloc(history->count, sizeof(*ops));
+    OWNED uint32_t *ops = lab_xcalloc(history->count, sizeof(*ops));
     size_t count = 0;
     for (uint32_t i = 0; i < history->count; i++) {
         if (history->ops[i].key == history->ops[key->blocked].key) {
@@ -584,7 +584,6 @@ bool lin_anomaly_find(const struct lin_history *history,
         *anomaly = in.anomaly;
     }
     inference_release(&in);
-    free(ops);
     return is_found;
 }
 

@@ -129,7 +129,7 @@ int appeal_repeat_case(struct appeal *appeal, struct candidate *candidate)
                                  "rubric that has this check");
         return STATUS_USAGE;
     }
-    json_t *result = case_repeat(
+    json_auto_t *result = case_repeat(
         candidate, claim, files_text(&appeal->files, "scenario.json"), NULL);
     if (!result) {
         return grading_status(NULL);
@@ -153,11 +153,9 @@ int appeal_repeat_case(struct appeal *appeal, struct candidate *candidate)
         graded_code_of_case(&appeal->terms, build->roles, claim);
     code_ran_print(&appeal->terms.options, &code);
 
-    int status = conclude(
+    return conclude(
         appeal,
         (struct likeness){.code = same_code, .result = same, .times = true});
-    json_decref(result);
-    return status;
 }
 
 static bool compare_points(const json_t *claim, const json_t *report)
@@ -239,7 +237,7 @@ int appeal_repeat_grading(struct appeal *appeal)
         return STATUS_USAGE;
     }
     putchar('\n');
-    json_t *report = grading_run(&appeal->terms, standing, NULL);
+    json_auto_t *report = grading_run(&appeal->terms, standing, NULL);
     if (!report) {
         return grading_status(NULL);
     }
@@ -247,9 +245,7 @@ int appeal_repeat_grading(struct appeal *appeal)
     struct likeness same = {.code = compare_stamps(appeal, report)};
     same.result = compare_points(appeal->claim, report);
     same.times = compare_times(appeal->claim, report);
-    int status = conclude(appeal, same);
-    json_decref(report);
-    return status;
+    return conclude(appeal, same);
 }
 
 /* ---- A grade of a term ---------------------------------------------------*/
@@ -303,7 +299,7 @@ int appeal_repeat_tests(struct appeal *appeal)
 {
     char *folder = NULL;
     const char *out = appeal->terms.options.grade.batch;
-    json_t *kept = appealed_report(out, appeal->claim, &folder);
+    json_auto_t *kept = appealed_report(out, appeal->claim, &folder);
     if (!kept) {
         appeal_say("not confirmed: %s has no such report", out);
         return STATUS_FAILED;
@@ -315,7 +311,7 @@ int appeal_repeat_tests(struct appeal *appeal)
             json_array_append(accepted, correction);
         }
     }
-    json_t *standing = json_pack("{s:o}", "corrections", accepted);
+    json_auto_t *standing = json_pack("{s:o}", "corrections", accepted);
     if (json_array_size(accepted) == 0) {
         json_object_clear(standing);
     }
@@ -323,7 +319,7 @@ int appeal_repeat_tests(struct appeal *appeal)
     standing_set(standing, "submitted", "", STANDING_ON_TIME);
 
     putchar('\n');
-    json_t *report = grading_run(&appeal->terms, standing, NULL);
+    json_auto_t *report = grading_run(&appeal->terms, standing, NULL);
     int status = grading_status(NULL);
     if (report) {
         putchar('\n');
@@ -340,9 +336,6 @@ int appeal_repeat_tests(struct appeal *appeal)
         status = conclude(appeal, same);
     }
 
-    json_decref(report);
-    json_decref(standing);
-    json_decref(kept);
     free(folder);
     return status;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/records.h"
 #include "tester/grade/class/relocation.h"
@@ -20,9 +21,8 @@ const char *batch_inputs_keep(const struct batch_inputs *last, char *text)
 
 static const char *from_here(const char *path)
 {
-    char *here = getcwd(NULL, 0);
+    OWNED char *here = getcwd(NULL, 0);
     const char *rest = here ? relocation_below(path, here) : NULL;
-    free(here);
     return rest && rest[0] && rest[1] && rest[1] != '/' ? rest + 1 : path;
 }
 
@@ -32,12 +32,10 @@ const char *batch_inputs_find(const struct batch_inputs *last, const char *path,
     struct places places = relocation_places(last->record, last->folder, path);
     const char *old = batch_inputs_keep(last, places.old),
                *moved = batch_inputs_keep(last, places.moved);
-    char *first = realpath(old, NULL), *second = realpath(moved, NULL);
+    OWNED char *first = realpath(old, NULL), *second = realpath(moved, NULL);
     const char *found = first ? old : second ? moved : NULL;
     *rival =
         first && second && strcmp(first, second) != 0 ? from_here(moved) : NULL;
-    free(second);
-    free(first);
     return found ? from_here(found) : NULL;
 }
 

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/given_table.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/records.h"
@@ -36,10 +37,8 @@ static struct word_list old_tables;
 /* The caller owns it. */
 static json_t *hash_of_table(const char *path)
 {
-    char *meant = given_table_path(path);
-    json_t *hash = json_string(hash_file_or_empty(meant).text);
-    free(meant);
-    return hash;
+    OWNED char *meant = given_table_path(path);
+    return json_string(hash_file_or_empty(meant).text);
 }
 
 static void recall_file(const json_t *record, const char *path,
@@ -288,7 +287,7 @@ struct hash batch_tables_hash(const char *option, const char *value)
 {
     struct submitted split = records_split_submitted(value);
     bool is_times = strcmp(option, "--submitted") == 0;
-    char *path = given_table_path(is_times ? split.when : value);
+    OWNED char *path = given_table_path(is_times ? split.when : value);
     struct hash hash = {""};
     if (fnmatch("--@(impl|submitted|class|gradebook)", option, FNM_EXTMATCH) ==
             0 &&
@@ -296,7 +295,6 @@ struct hash batch_tables_hash(const char *option, const char *value)
         hash = upload_tree_hash_all(path);
     }
 
-    free(path);
     free(split.part);
     return hash;
 }
@@ -327,13 +325,11 @@ static void name_exports(json_t *pairs, const char *out)
 
         const char *value = json_string_value(json_array_get(pair, 1));
         struct submitted split = records_split_submitted(value);
-        char *lasting = given_table_lasting_path(split.when, out);
-        char *renamed =
+        OWNED char *lasting = given_table_lasting_path(split.when, out);
+        OWNED char *renamed =
             text_of("%.*s%s", (int)(split.when - value), value, lasting);
         json_array_set_new(pair, 1, text_json(renamed));
 
-        free(renamed);
-        free(lasting);
         free(split.part);
     }
 }

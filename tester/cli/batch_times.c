@@ -30,7 +30,7 @@ bool batch_times_compare(const char *folder, const char *value,
                          bool *is_replaced)
 {
     struct submitted old = records_split_submitted(value);
-    json_t *old_parts = json_object(), *new_parts = json_object();
+    json_auto_t *old_parts = json_object(), *new_parts = json_object();
     bool ok = true, has_same_part = false;
 
     for (const struct given_option *at = command_given(); ok && at->row; at++) {
@@ -47,8 +47,6 @@ bool batch_times_compare(const char *folder, const char *value,
     json_object_update(new_parts, old_parts);
     *is_replaced = has_same_part && json_object_size(new_parts) == covered;
 
-    json_decref(new_parts);
-    json_decref(old_parts);
     free(old.part);
     return ok;
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/run/intake/account.h"
 #include "tester/run/intake/compiler_note.h"
 #include "tester/run/intake/names.h"
@@ -34,12 +35,11 @@ static const struct file *original_of(const struct solution *solution,
 {
     const struct submission *submission = &solution->submission;
     const struct file *file = solution->upload.sources.at;
-    char *name =
+    OWNED char *name =
         text_of("%s%s", submission->root, submission->files.at[index].name);
     while (strcmp(file->name, name) != 0) {
         file++;
     }
-    free(name);
     return file;
 }
 
@@ -55,13 +55,12 @@ static const char *path_of(const struct solution *solution, size_t index)
  * in make. */
 static void print_path(const char *path)
 {
-    char *argument = text_of("%s%s", strchr("-@", path[0]) ? "./" : "", path);
-    char *quoted = text_for_shell(argument);
+    OWNED char *argument =
+        text_of("%s%s", strchr("-@", path[0]) ? "./" : "", path);
+    OWNED char *quoted = text_for_shell(argument);
     for (const char *at = quoted; *at != '\0'; at++) {
         printf(strchr("% :", *at) ? "%%%02X" : "%c", *at);
     }
-    free(quoted);
-    free(argument);
 }
 
 /* A name for the file's object that needs no quoting, and that no other has. */
@@ -82,21 +81,19 @@ static void print_key(const char *path)
 static struct digest hash_of(const struct solution *solution, json_t *hashes,
                              size_t first, size_t end)
 {
-    json_t *relevant = json_copy(hashes);
+    json_auto_t *relevant = json_copy(hashes);
     for (size_t i = 0; i < solution->submission.compiled; i++) {
         if (i < first || i >= end) {
             json_object_del(relevant, original_of(solution, i)->name);
         }
     }
-    struct digest hash = digest_of_json(relevant);
-    json_decref(relevant);
-    return hash;
+    return digest_of_json(relevant);
 }
 
 static void print_list(const struct solution *solution)
 {
     const struct submission *submission = &solution->submission;
-    json_t *hashes = json_object();
+    json_auto_t *hashes = json_object();
     for (size_t i = 0; i < solution->upload.sources.count; i++) {
         const struct file *file = &solution->upload.sources.at[i];
         member_set_text(hashes, file->name, digest_of(file->content).hex);
@@ -116,7 +113,6 @@ static void print_list(const struct solution *solution)
         print_path(path);
         putchar('\n');
     }
-    json_decref(hashes);
 }
 
 /* ---- What a person reads ------------------------------------------------*/
@@ -168,8 +164,8 @@ static void print_passed_over(const struct solution *solution)
 /* Only a handout knows its grader: tools/kit/handout.sh. */
 static void compare_with_grader(struct compiler_version own, bool cxx)
 {
-    char *root = program_root(), *path = text_of("%s/grader.json", root);
-    json_t *grader = file_json(path);
+    OWNED char *root = program_root(), *path = text_of("%s/grader.json", root);
+    json_auto_t *grader = file_json(path);
     struct compiler_version theirs =
         compiler_version_named(member_text(grader, cxx ? "c++" : "c"));
 
@@ -179,10 +175,6 @@ static void compare_with_grader(struct compiler_version own, bool cxx)
                "this.\n",
                own.name, theirs.name);
     }
-
-    json_decref(grader);
-    free(path);
-    free(root);
 }
 
 /* lab.mk removes the zip again unless it compiles and loads. */
@@ -258,7 +250,7 @@ int cmd_choose(int argc, char **argv)
     }
 
     const char *action = argv[2];
-    struct lab_place *places = NULL;
+    OWNED struct lab_place *places = NULL;
     size_t count = 0;
     for (int i = 4; i < argc; i += 3) {
         *APPEND_TO(places, count) =
@@ -280,6 +272,5 @@ int cmd_choose(int argc, char **argv)
     submission_free(&solution.submission);
     upload_free(&solution.upload);
     rubric_free(&rubric);
-    free(places);
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }

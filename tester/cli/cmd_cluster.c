@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/cluster/harness/roles.h"
 #include "tester/run/setup/implementation.h"
 #include "tester/util/first_build.h"
@@ -56,10 +57,8 @@ static char *pin(const char *path, const char *what)
 static char *pin_reference(const char *folder, const char *name,
                            const char *what)
 {
-    char *path = text_of("%s/%s.so", folder, name);
-    char *pinned = pin(path, what);
-    free(path);
-    return pinned;
+    OWNED char *path = text_of("%s/%s.so", folder, name);
+    return pin(path, what);
 }
 
 /* Set those of the two that --impl has. False: one line was printed. */
@@ -96,8 +95,8 @@ static void execute(const struct options *options, const char *host,
 {
     /* The printed command must work in any other folder, too. */
     const char *given = options->cluster.dir;
-    char *here = given[0] == '/' ? NULL : getcwd(NULL, 0);
-    char *dir = here ? text_of("%s/%s", here, given) : lab_xstrdup(given);
+    OWNED char *here = given[0] == '/' ? NULL : getcwd(NULL, 0);
+    OWNED char *dir = here ? text_of("%s/%s", here, given) : lab_xstrdup(given);
     char servers[16];
     snprintf(servers, sizeof(servers), "%d", options->cluster.servers);
     /* Solutions start a thread for each call, and glibc would keep only five
@@ -105,9 +104,9 @@ static void execute(const struct options *options, const char *host,
     (void)setenv("GLIBC_TUNABLES", "glibc.pthread.stack_cache_size=1073741824",
                  0);
     const char *history = options->cluster.history;
-    char *program = text_for_shell(options->program),
-         *file = text_for_shell(history ? history : "");
-    char *check =
+    OWNED char *program = text_for_shell(options->program),
+               *file = text_for_shell(history ? history : "");
+    OWNED char *check =
         history ? text_of("%s lincheck %s", program, file) : lab_xstrdup("");
     fflush(stdout);
     execl(host, host, RAFTLAB_VERSION, raft, service, dir, servers,
@@ -115,11 +114,6 @@ static void execute(const struct options *options, const char *host,
           options->log_topics ? options->log_topics : "", check, code_lines,
           (char *)NULL);
     complain("cannot run %s: %s", host, strerror(errno));
-    free(check);
-    free(file);
-    free(program);
-    free(dir);
-    free(here);
 }
 
 static int cmd_cluster(const struct options *options)
@@ -135,8 +129,8 @@ static int cmd_cluster(const struct options *options)
         return STATUS_USAGE;
     }
     first_build_finish();
-    char *folder = program_directory(), *host = find_host(folder);
-    char *raft = NULL, *service = NULL;
+    OWNED char *folder = program_directory(), *host = find_host(folder);
+    OWNED char *raft = NULL, *service = NULL;
     struct code_ran code = {.name = ""};
     if (host &&
         (!options->impl || pin_solution(options, &raft, &service, &code)) &&
@@ -145,14 +139,9 @@ static int cmd_cluster(const struct options *options)
         (service || (service = pin_reference(folder, "kvraft",
                                              "the reference service")))) {
         code_ran_add_roles(&code, ROLE_KV | ROLE_RAFT);
-        char *lines = code_ran_lines(options, &code);
+        OWNED char *lines = code_ran_lines(options, &code);
         execute(options, host, raft, service, lines);
-        free(lines);
     }
-    free(service);
-    free(raft);
-    free(host);
-    free(folder);
     return STATUS_USAGE;
 }
 

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/run/intake/labs.h"
 #include "tester/run/rubric/course.h"
@@ -17,25 +18,22 @@ enum { TEXT_BYTES_MAX = 1 << 20 };
  * is no text, or it begins without a heading. */
 static char *heading_of(const struct course *course, const char *lab)
 {
-    char *root = program_root();
-    char *path = course_has_folder(course, lab)
-                     ? text_of("%s/labs/%s/README.md", course->folder, lab)
-                     : text_of("%s/course/labs/%s/README.md", root, lab);
+    OWNED char *root = program_root();
+    OWNED char *path =
+        course_has_folder(course, lab)
+            ? text_of("%s/labs/%s/README.md", course->folder, lab)
+            : text_of("%s/course/labs/%s/README.md", root, lab);
 
     char error[1024], *heading = NULL;
     size_t size;
-    char *text = text_file_read(path, "a lab's text", TEXT_BYTES_MAX, &size,
-                                error, sizeof(error));
+    OWNED char *text = text_file_read(path, "a lab's text", TEXT_BYTES_MAX,
+                                      &size, error, sizeof(error));
     if (text && text_begins_with(text, "# ")) {
         text[strcspn(text, "\r\n")] = '\0';
-        char *decoded = text_as_utf8(text + 2);
+        OWNED char *decoded = text_as_utf8(text + 2);
         heading = text_as_line(decoded);
-        free(decoded);
     }
 
-    free(text);
-    free(path);
-    free(root);
     return heading;
 }
 
@@ -74,7 +72,7 @@ static bool add_labs(json_t *labs, struct course *course,
 static int cmd_labs(const struct options *options)
 {
     struct course course = {.folder = NULL};
-    json_t *labs = json_array();
+    json_auto_t *labs = json_array();
     bool ok = (!options->grade.course ||
                course_open(&course, options->grade.course)) &&
               add_labs(labs, &course, options);
@@ -97,7 +95,6 @@ static int cmd_labs(const struct options *options)
         print_words(lab, "needs", "; needs");
         putchar('\n');
     }
-    json_decref(labs);
     course_free(&course);
     return ok ? STATUS_PASSED : STATUS_USAGE;
 }

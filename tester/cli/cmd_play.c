@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/debug/playground/front.h"
 #include "tester/debug/playground/server.h"
 #include "tester/labs/registry.h"
@@ -56,11 +57,10 @@ static bool check_solution(const struct options *options, struct code_ran *code)
 static const struct scenario *find_scenario(const char *name)
 {
     if (from_source_applies(name)) {
-        char *quoted = text_for_shell(name);
+        OWNED char *quoted = text_for_shell(name);
         complain("%s is not a scenario; to play with this Raft, use: raftlab "
                  "play --impl %s",
                  name, quoted);
-        free(quoted);
         return NULL;
     }
     if (!selection_read(name)) {
@@ -89,17 +89,14 @@ static int write_story(const struct options *options)
         return STATUS_USAGE;
     }
     const char *folder = options->output_path ? options->output_path : ".";
-    char *page = front_recording(options->story);
-    char *name = text_of("%s.html", options->story);
-    char *path = text_of("%s/%s", folder, name);
+    OWNED char *page = front_recording(options->story);
+    OWNED char *name = text_of("%s.html", options->story);
+    OWNED char *path = text_of("%s/%s", folder, name);
     bool written = page && outputs_claim(path, &page_kind, "-o") &&
                    file_write(folder, name, bytes_of_text(page));
     if (written) {
         printf("Open %s in your browser.\n", path);
     }
-    free(path);
-    free(name);
-    free(page);
     return written ? STATUS_PASSED : STATUS_USAGE;
 }
 

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/table_text.h"
 #include "tester/grade/term/announce.h"
 #include "tester/grade/term/conversion.h"
@@ -168,9 +169,8 @@ static bool check_name(const struct term *term, const char *place,
         return true;
     }
 
-    char *advice = term_names_advice(term);
+    OWNED char *advice = term_names_advice(term);
     complain("%s: there is no deadline '%s'; %s", place, name, advice);
-    free(advice);
     return false;
 }
 
@@ -217,12 +217,11 @@ static bool has_uploads(const struct term *term)
     json_decref(labs);
 
     if (!has) {
-        char *advice = term_names_advice(term);
+        OWNED char *advice = term_names_advice(term);
         complain(
             "there is nothing to grade; put a download into %s/" COURSE_UPLOADS
             "/DEADLINE/, where %s",
             term->course.folder, advice);
-        free(advice);
     }
     return has;
 }
@@ -246,9 +245,9 @@ static int conclude(const struct term *term)
 {
     double not_graded = 0;
     for (size_t i = 0; i < term->count; i++) {
-        json_t *results = term_take_over(term, &term->dues[i], STEP_RESULTS);
+        json_auto_t *results =
+            term_take_over(term, &term->dues[i], STEP_RESULTS);
         not_graded += member_number(results, "not_graded");
-        json_decref(results);
     }
 
     putchar('\n');

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "tester/util/files.h"
 #include "tester/util/hash.h"
 #include "tester/util/text.h"
@@ -67,11 +68,10 @@ static bool claim_files(const struct files *files, const char *folder)
 {
     bool is_claimed = true;
     for (size_t i = 0; is_claimed && i < files->count; i++) {
-        char *path = text_of("%s/%s", folder, files->at[i].name);
+        OWNED char *path = text_of("%s/%s", folder, files->at[i].name);
         bool loses_nothing =
             has_content(path, files->at[i].content) && !outputs_is_spared(path);
         is_claimed = loses_nothing || outputs_claim(path, &copy_kind, "-o");
-        free(path);
     }
     return is_claimed;
 }
@@ -79,9 +79,8 @@ static bool claim_files(const struct files *files, const char *folder)
 static bool write_list(const struct files *files, const char *folder)
 {
     for (size_t i = 0; i < files->count; i++) {
-        char *path = text_of("%s/%s", folder, files->at[i].name);
+        OWNED char *path = text_of("%s/%s", folder, files->at[i].name);
         json_object_set_new(copied, hash_file_or_empty(path).text, json_true());
-        free(path);
     }
     return file_format(folder, LIST_NAME, text_write_json, copied);
 }
@@ -89,7 +88,7 @@ static bool write_list(const struct files *files, const char *folder)
 static bool write_folder(const struct submission *submission,
                          const char *folder)
 {
-    char *list = text_of("%s/" LIST_NAME, folder);
+    OWNED char *list = text_of("%s/" LIST_NAME, folder);
     copied = file_json(list);
     if (!json_is_object(copied)) {
         json_decref(copied);
@@ -103,7 +102,6 @@ static bool write_folder(const struct submission *submission,
 
     json_decref(copied);
     copied = NULL;
-    free(list);
     return is_written;
 }
 
@@ -114,16 +112,14 @@ static bool write_folder(const struct submission *submission,
 static bool spare_original(const char *from, const char *root, const char *name)
 {
     struct stat about;
-    char *path = text_of("%s/%s%s", from, root, name);
+    OWNED char *path = text_of("%s/%s%s", from, root, name);
     for (char *slash;
          stat(path, &about) != 0 && (slash = strrchr(path, '/'));) {
         *slash = '\0';
     }
 
     outputs_spare(path);
-    bool is_private = file_is_private(path);
-    free(path);
-    return is_private;
+    return file_is_private(path);
 }
 
 bool gathered_write(const struct submission *submission, const char *from,

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/setup/nearby.h"
 #include "tester/run/setup/selection.h"
 #include "tester/util/text.h"
@@ -34,9 +35,8 @@ static bool is_sweep(void)
 
 static void add_word(char **line, const char *word)
 {
-    char *quoted = text_for_shell(word);
+    OWNED char *quoted = text_for_shell(word);
     text_add(line, "%s%s", *line ? " " : "", quoted);
-    free(quoted);
 }
 
 /* Add the name of something new that lies beside this folder. */
@@ -47,9 +47,8 @@ static void add_beside(char **line, const char *folder, const char *ending)
         length--;
     }
 
-    char *name = text_of("%.*s-mine%s", length, folder, ending);
+    OWNED char *name = text_of("%.*s-mine%s", length, folder, ending);
     add_word(line, name);
-    free(name);
 }
 
 /* Other code can neither read a cluster's data nor resume a sweep. */

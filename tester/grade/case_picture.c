@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/losses.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/files.h"
@@ -24,15 +25,13 @@ static json_t *failure_of(const struct mark *mark)
 static void add_names(struct worker *worker, const struct mark *mark)
 {
     const struct item *item = mark->item;
-    json_t *row = mark_row(mark);
-    char *command = losses_command(row, failure_of(mark), true);
+    json_auto_t *row = mark_row(mark);
+    OWNED char *command = losses_command(row, failure_of(mark), true);
 
     worker_add(worker, "--command=%s", command);
     if (item->kind == ITEM_SCENARIO || item->kind == ITEM_SEARCH) {
         worker_add(worker, "--title=%s", item->name);
     }
-    free(command);
-    json_decref(row);
 }
 
 /* One bug fails many tests, so only the first picture of each of the first few
@@ -65,7 +64,7 @@ static char *explained_page(const struct candidate *candidate,
                             const struct mark *mark)
 {
     const json_t *failure = failure_of(mark);
-    char *path = text_of("%s/why.html", candidate->scratch);
+    OWNED char *path = text_of("%s/why.html", candidate->scratch);
     struct worker worker =
         candidate_worker(candidate, "why", 0, false, mark->item->state_warns);
     worker.with_errors = true;
@@ -88,7 +87,6 @@ static char *explained_page(const struct candidate *candidate,
 
     bytes_free(&content);
     unlink(path);
-    free(path);
     return page;
 }
 
@@ -115,9 +113,9 @@ static char *plain_page(const char *tape, const struct mark *mark)
 void case_picture_draw(struct candidate *candidate, const char *tape,
                        const struct mark *mark)
 {
-    char *page = claim_explanation(candidate, mark)
-                     ? explained_page(candidate, mark)
-                     : NULL;
+    OWNED char *page = claim_explanation(candidate, mark)
+                           ? explained_page(candidate, mark)
+                           : NULL;
     page = page ? page : plain_page(tape, mark);
     if (!page) {
         return;
@@ -128,14 +126,10 @@ void case_picture_draw(struct candidate *candidate, const char *tape,
     text_replace(&page, "submission-race.so", "your code");
 
     bool is_shown = mark->item->feedback == FEEDBACK_PICTURE;
-    char *folder = text_of("%s%s", candidate->terms->options.grade.out,
-                           is_shown ? "/student" : "");
-    char *name = text_of("case-%s.html", mark->item->name);
+    OWNED char *folder = text_of("%s%s", candidate->terms->options.grade.out,
+                                 is_shown ? "/student" : "");
+    OWNED char *name = text_of("case-%s.html", mark->item->name);
     bool is_written = file_write(folder, name, bytes_of_text(page));
     member_set_text(failure_of(mark), is_shown ? "picture" : "staff_picture",
                     is_written ? name : NULL);
-
-    free(page);
-    free(folder);
-    free(name);
 }

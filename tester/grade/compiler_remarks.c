@@ -18,7 +18,7 @@ void compiler_remarks_prepare(json_t *row, const json_t *report)
 
 void compiler_remarks_add(const json_t *rows)
 {
-    json_t *uncaged = json_array();
+    json_auto_t *uncaged = json_array();
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
         if (member_flag(row, "is_member")) { /* the team has a row, too */
@@ -41,5 +41,4 @@ void compiler_remarks_add(const json_t *rows)
     if (json_array_size(uncaged) > 0) {
         remark_on_several(REMARK_NO_CAGE, uncaged, BUILDING_UNCAGED);
     }
-    json_decref(uncaged);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/grade/precedence.h"
 #include "tester/grade/standing.h"
 #include "tester/util/complain.h"
@@ -127,7 +128,7 @@ void due_tests_keep(struct rubric *rubric, const struct due_tests *tests)
 
 static bool is_part(const struct rubric *rubric, const char *word)
 {
-    char *parts = NULL;
+    OWNED char *parts = NULL;
     bool is = false;
     for (size_t i = 0; i < rubric->count; i++) {
         const char *part = rubric->items[i].part;
@@ -141,7 +142,6 @@ static bool is_part(const struct rubric *rubric, const char *word)
         complain("--deadline: the rubric has no part '%s'; its parts are%s",
                  word, parts);
     }
-    free(parts);
     return is;
 }
 

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/kept_rubric.h"
 #include "tester/grade/remarks.h"
 #include "tester/run/cage/sources.h"
@@ -21,7 +22,7 @@ static bool make_folder(const char *path)
 
 char *earlier_keep_report(const char *out, const char *name)
 {
-    char *from = text_of("%s/reports/%s", out, name);
+    OWNED char *from = text_of("%s/reports/%s", out, name);
     char *folder = text_of("%s/earlier", out), *to = NULL;
     bool possible = make_folder(folder), moved = false;
     text_add(&folder, "/%s", name);
@@ -37,7 +38,6 @@ char *earlier_keep_report(const char *out, const char *name)
         free(to);
     }
     free(folder);
-    free(from);
     return moved ? to : NULL;
 }
 
@@ -124,7 +124,7 @@ bool earlier_replace_copy(const char *out, const char *name, const char *stem,
                           struct bytes next)
 {
     struct bytes old;
-    char *path = text_of("%s/%s", out, name), *kept = NULL;
+    OWNED char *path = text_of("%s/%s", out, name), *kept = NULL;
     bool ok = true;
 
     if (file_read(path, SIZE_MAX, &old) && old.size > 0 &&
@@ -144,25 +144,20 @@ bool earlier_replace_copy(const char *out, const char *name, const char *stem,
     }
 
     bytes_free(&old);
-    free(kept);
-    free(path);
     return ok;
 }
 
 static bool move(const char *out, const char *from, const char *to,
                  const char *name)
 {
-    char *old = text_of("%s/%s/%s", out, from, name);
-    char *folder = text_of("%s/%s", out, to);
-    char *new = text_of("%s/%s", folder, name);
+    OWNED char *old = text_of("%s/%s/%s", out, from, name);
+    OWNED char *folder = text_of("%s/%s", out, to);
+    OWNED char *new = text_of("%s/%s", folder, name);
     bool ok = access(old, F_OK) != 0 ||
               (make_folder(folder) && rename(old, new) == 0);
     if (!ok) {
         complain("cannot move %s into %s: %s", old, folder, strerror(errno));
     }
-    free(new);
-    free(folder);
-    free(old);
     return ok;
 }
 
@@ -181,7 +176,7 @@ static bool copy(const char *from, const char *name, const char *to,
                  const char *new_name)
 {
     struct bytes content;
-    char *path = text_of("%s/%s", from, name);
+    OWNED char *path = text_of("%s/%s", from, name);
     bool ok = file_read(path, (size_t)1 << 30, &content);
     if (ok) {
         ok = file_write(to, new_name, content);
@@ -191,7 +186,6 @@ static bool copy(const char *from, const char *name, const char *to,
         complain("cannot read %s: %s", path, strerror(errno));
     }
     bytes_free(&content);
-    free(path);
     return ok;
 }
 
@@ -203,9 +197,8 @@ static bool copy_program(const char *to)
         ok = copy(beside, *name, to, *name);
     }
     for (const char *const *name = lab_headers; ok && *name; name++) {
-        char *base = lab_header_base(root, *name);
+        OWNED char *base = lab_header_base(root, *name);
         ok = copy(base, *name, to, *name);
-        free(base);
     }
     /* A relocatable install has its libraries beside the program. */
     struct listing folder = listing_of(beside);
@@ -226,11 +219,9 @@ static bool keep_scenarios(const struct rubric *rubric, const char *out,
     for (size_t i = 0; ok && i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
         if (item->kind == ITEM_SCENARIO) {
-            char *copy = kept_rubric_scenario(name, item->tests[0]->name);
-            char *text = scenario_text_of(item->tests[0]);
+            OWNED char *copy = kept_rubric_scenario(name, item->tests[0]->name);
+            OWNED char *text = scenario_text_of(item->tests[0]);
             ok = file_write(out, copy, bytes_of_text(text));
-            free(text);
-            free(copy);
         }
     }
     return ok;
@@ -239,10 +230,10 @@ static bool keep_scenarios(const struct rubric *rubric, const char *out,
 bool earlier_keep_terms(const struct terms *terms, const char *programs)
 {
     const char *out = terms->options.grade.out;
-    char *folder = text_of("%s/programs/%s", programs, terms->build);
-    char *program = text_of("%s/raftlab", folder);
-    char *name = text_of("rubrics/%s.json", terms->hash.hex);
-    json_t *rubric = rubric_expanded(&terms->rubric);
+    OWNED char *folder = text_of("%s/programs/%s", programs, terms->build);
+    OWNED char *program = text_of("%s/raftlab", folder);
+    OWNED char *name = text_of("rubrics/%s.json", terms->hash.hex);
+    json_auto_t *rubric = rubric_expanded(&terms->rubric);
     json_object_del(rubric,
                     "secret"); /* more people read grades than rubrics */
     bool ok = keep_scenarios(&terms->rubric, out, name) &&
@@ -252,10 +243,6 @@ bool earlier_keep_terms(const struct terms *terms, const char *programs)
         remark(REMARK_INPUT, NULL, "cannot make %s executable: %s", program,
                strerror(errno));
     }
-    json_decref(rubric);
-    free(name);
-    free(program);
-    free(folder);
     return ok;
 }
 
@@ -264,12 +251,12 @@ json_t *earlier_rubrics(const char *out)
     json_t *rubrics = json_array();
     struct listing folder = listing_of(text_of("%s/rubrics", out));
     for (int i = 0; i < folder.count; i++) {
-        char *path = text_of("%s/%s", folder.path, folder.entries[i]->d_name);
+        OWNED char *path =
+            text_of("%s/%s", folder.path, folder.entries[i]->d_name);
         json_t *rubric = file_json(path);
         if (rubric) {
             json_array_append_new(rubrics, rubric);
         }
-        free(path);
     }
     listing_free(&folder);
     return rubrics;

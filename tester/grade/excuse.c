@@ -89,7 +89,7 @@ bool excuse_awaits_staff(const struct sheet *sheet, const struct mark *mark)
 
 void excuse_report(const struct sheet *sheet, json_t *report)
 {
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     double unexcused = 0, points = 0;
     size_t without_limit = 0;
     bool of_search = false;
@@ -116,5 +116,4 @@ void excuse_report(const struct sheet *sheet, json_t *report)
         member_set_number(all, "points", round(100 * points) / 100);
         json_object_set_new(report, "inapplicable", all);
     }
-    json_decref(names);
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/run/setup/file_kinds.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
@@ -35,38 +36,32 @@ static bool is_stamped(const json_t *object)
 
 static bool is_feedback_json(const char *path)
 {
-    json_t *json = file_json(path);
-    bool is = is_stamped(json) && !json_object_get(json, "command");
-    json_decref(json);
-    return is;
+    json_auto_t *json = file_json(path);
+    return is_stamped(json) && !json_object_get(json, "command");
 }
 
 /* Up to version 0.9, that of a refused upload has no stamp. */
 static bool is_for_gradescope(const char *path)
 {
-    json_t *json = file_json(path);
-    bool is = is_stamped(json_object_get(json, "extra_data")) ||
-              text_begins_with(member_text(json, "output"), REFUSAL);
-    json_decref(json);
-    return is;
+    json_auto_t *json = file_json(path);
+    return is_stamped(json_object_get(json, "extra_data")) ||
+           text_begins_with(member_text(json, "output"), REFUSAL);
 }
 
 static bool is_for_classroom(const char *path)
 {
-    json_t *json = file_json(path);
-    bool is = member_is(json, "schema", "classroom50/result/v1");
-    json_decref(json);
-    return is;
+    json_auto_t *json = file_json(path);
+    return member_is(json, "schema", "classroom50/result/v1");
 }
 
 /* An assistant's own text may begin with a score too, so it must have the title
  * of the report that was written with it. */
 static bool is_feedback(const char *path)
 {
-    char *beside = text_of("%.*s%s", (int)(text_base_name(path) - path), path,
-                           text_base_name(GRADE_FEEDBACK_JSON));
-    json_t *report = file_json(beside);
-    char *title = text_of("%s: ", member_text(report, "title"));
+    OWNED char *beside = text_of("%.*s%s", (int)(text_base_name(path) - path),
+                                 path, text_base_name(GRADE_FEEDBACK_JSON));
+    json_auto_t *report = file_json(beside);
+    OWNED char *title = text_of("%s: ", member_text(report, "title"));
 
     struct bytes content;
     const char *text =
@@ -76,9 +71,6 @@ static bool is_feedback(const char *path)
               text_begins_with(text, "not graded: raftlab ");
 
     bytes_free(&content);
-    free(title);
-    json_decref(report);
-    free(beside);
     return is;
 }
 
@@ -167,14 +159,13 @@ static bool may_replace_cases(const char *out, const struct item *item)
 static bool has_room_for_student(const char *out)
 {
     struct stat status;
-    char *path = text_of("%s/student", out);
+    OWNED char *path = text_of("%s/student", out);
     bool has = lstat(path, &status) != 0 ||
                (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
     if (!has) {
         complain("--out needs %s as a folder; move it, or name another folder",
                  path);
     }
-    free(path);
     return has;
 }
 
@@ -195,9 +186,8 @@ bool grade_folder_is_usable(const char *out, const struct rubric *rubric)
 
 static void remove_file(const char *out, const char *name)
 {
-    char *path = text_of("%s/%s", out, name);
+    OWNED char *path = text_of("%s/%s", out, name);
     unlink(path);
-    free(path);
 }
 
 /* Takes over the path of the folder. */
@@ -206,7 +196,7 @@ static void remove_cases(char *folder)
     struct listing listing = listing_of(folder);
     for (int i = 0; i < listing.count; i++) {
         const char *name = listing.entries[i]->d_name;
-        char *path = text_of("%s/%s", listing.path, name);
+        OWNED char *path = text_of("%s/%s", listing.path, name);
         for (const struct place *at = case_places; at->name; at++) {
             if (fnmatch(at->name, name, 0) == 0 &&
                 is_regular_or_missing(path) &&
@@ -214,7 +204,6 @@ static void remove_cases(char *folder)
                 unlink(path);
             }
         }
-        free(path);
     }
     listing_free(&listing);
 }

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/revision.h"
 #include "tester/run/setup/selection.h"
@@ -30,14 +31,10 @@ static char *path_beside(const char *path, const char *name)
 
 bool kept_rubric_is_in(const char *out, const char *path)
 {
-    char *own = text_of("%s/rubrics", out), *given = path_beside(path, ".");
-    char *a = realpath(own, NULL), *b = realpath(given, NULL);
-    bool is = a && b && strcmp(a, b) == 0;
-    free(b);
-    free(a);
-    free(given);
-    free(own);
-    return is;
+    OWNED char *own = text_of("%s/rubrics", out),
+               *given = path_beside(path, ".");
+    OWNED char *a = realpath(own, NULL), *b = realpath(given, NULL);
+    return a && b && strcmp(a, b) == 0;
 }
 
 char *kept_rubric_path(const char *out, const char *hash)
@@ -110,9 +107,9 @@ static void complete(json_t *top, const char *path, const struct rubric *origin)
  * has only those that were graded. A report has the labels as they were. */
 static void restore_labels(struct rubric *rubric, const char *path)
 {
-    char *out = path_beside(path, "..");
-    char *hash = text_of("%.*s", HASH_DIGITS, text_base_name(path));
-    json_t *report = earlier_report_with_hash(out, hash);
+    OWNED char *out = path_beside(path, "..");
+    OWNED char *hash = text_of("%.*s", HASH_DIGITS, text_base_name(path));
+    json_auto_t *report = earlier_report_with_hash(out, hash);
 
     for (size_t i = 0; i < rubric->count; i++) {
         struct item *item = &rubric->items[i];
@@ -123,10 +120,6 @@ static void restore_labels(struct rubric *rubric, const char *path)
                      member_text(row, "label"));
         }
     }
-
-    json_decref(report);
-    free(hash);
-    free(out);
 }
 
 bool kept_rubric_read(const struct options *options, struct rubric *rubric)
@@ -143,8 +136,8 @@ bool kept_rubric_read(const struct options *options, struct rubric *rubric)
         return false;
     }
 
-    json_t *top = rubric_load(path, "a rubric", "a JSON object", rubric->error,
-                              sizeof(rubric->error));
+    json_auto_t *top = rubric_load(path, "a rubric", "a JSON object",
+                                   rubric->error, sizeof(rubric->error));
     complete(top, path, &origin);
     if (top && options->term.definition) {
         revision_apply(top, options, &origin);
@@ -159,7 +152,6 @@ bool kept_rubric_read(const struct options *options, struct rubric *rubric)
         complain("%s", rubric->error);
     }
 
-    json_decref(top);
     rubric_free(&origin);
     return read;
 }
@@ -188,16 +180,14 @@ static bool fits(const struct course *course, const char *lab,
                  const json_t *kept)
 {
     const json_t *changes = json_object_get(course->labs, lab);
-    json_t *file = course_file_of_lab(course, lab);
+    json_auto_t *file = course_file_of_lab(course, lab);
     const json_t *titled = json_object_get(changes, "title") ? changes : file;
     const char *first = member_text(member_at(kept, "parts", 0), "name");
 
-    bool does =
-        strcmp(member_text(titled, "title"), member_text(kept, "title")) == 0 &&
-        (element_with(json_object_get(file, "parts"), "name", first) ||
-         json_object_get(json_object_get(changes, "parts"), first));
-    json_decref(file);
-    return does;
+    return strcmp(member_text(titled, "title"), member_text(kept, "title")) ==
+               0 &&
+           (element_with(json_object_get(file, "parts"), "name", first) ||
+            json_object_get(json_object_get(changes, "parts"), first));
 }
 
 const char *kept_rubric_lab(const struct course *course, const json_t *kept)

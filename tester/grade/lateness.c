@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
 
@@ -149,9 +150,8 @@ int lateness_of_items(const json_t *standing, const struct rubric *rubric,
 
 int lateness_days_left(const json_t *standing, const struct rubric *rubric)
 {
-    struct lateness *late = lab_xcalloc(rubric->count + 1, sizeof(*late));
+    OWNED struct lateness *late = lab_xcalloc(rubric->count + 1, sizeof(*late));
     int left = lateness_of_items(standing, rubric, late);
-    free(late);
     return standing_late_days(standing, rubric) == NO_LATE_DAYS ? NO_LATE_DAYS
                                                                 : left;
 }

@@ -85,7 +85,7 @@ static void for_labs(const struct options *options,
                    : NULL;
     }
 
-    json_t *lab = name ? course_description(&course, name) : NULL;
+    json_auto_t *lab = name ? course_description(&course, name) : NULL;
     if (lab) {
         visit(lab, context);
     }
@@ -93,7 +93,6 @@ static void for_labs(const struct options *options,
         visit(shipped_lab_at(i), context);
     }
 
-    json_decref(lab);
     course_free(&course);
 }
 

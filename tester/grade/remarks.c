@@ -5,6 +5,7 @@
 #include <stdarg.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/util/terminal.h"
 #include "tester/util/text.h"
@@ -70,18 +71,16 @@ json_t *remarks_all(void)
 /* Only standard output is wrapped by itself. */
 static void print_warning(const char *line)
 {
-    char *text = text_of("raftlab: warning: %s\n", line);
-    char *wrapped = terminal_wrapped(text, terminal_width());
+    OWNED char *text = text_of("raftlab: warning: %s\n", line);
+    OWNED char *wrapped = terminal_wrapped(text, terminal_width());
     fflush(stdout);
     fputs(wrapped, stderr);
-    free(wrapped);
-    free(text);
 }
 
 static void print(const struct kind *kind, const json_t *submissions,
                   const char *text)
 {
-    char *line = NULL;
+    OWNED char *line = NULL;
     for (size_t i = 0; kind->joint && i < json_array_size(submissions); i++) {
         text_add(&line, "%s%s", line ? "; " : "",
                  json_string_value(json_array_get(submissions, i)));
@@ -94,17 +93,13 @@ static void print(const struct kind *kind, const json_t *submissions,
         printf("%s%s\n", kind->lead == FOR_STAFF ? "for the staff: " : "",
                line);
     }
-    free(line);
 }
 
 /* Students choose the names of their submissions and files. */
 static json_t *clean_string(const char *text)
 {
-    char *converted = text_as_utf8(text), *line = text_as_line(converted);
-    json_t *string = json_string(line);
-    free(line);
-    free(converted);
-    return string;
+    OWNED char *converted = text_as_utf8(text), *line = text_as_line(converted);
+    return json_string(line);
 }
 
 [[gnu::format(printf, 3, 0)]] static void add(enum remark_kind number,

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/grade/losses.h"
 #include "tester/grade/precedence.h"
@@ -29,13 +30,13 @@ struct options repeat_options(const struct terms *terms,
 static bool remember_finding(const struct options *again, const json_t *found,
                              const char *code)
 {
-    char *folder = last_failure_folder();
+    OWNED char *folder = last_failure_folder();
     if (!folder) {
         return false;
     }
 
     char error[SCENARIO_ERROR_BYTES];
-    char *path = text_of("%s/search.json", folder);
+    OWNED char *path = text_of("%s/search.json", folder);
     struct scenario scenario;
     bool is_kept = json_dump_file(found, path, JSON_INDENT(1)) == 0 &&
                    scenario_read(path, &scenario, error);
@@ -45,8 +46,6 @@ static bool remember_finding(const struct options *again, const json_t *found,
         scenario_release(&scenario);
     }
 
-    free(path);
-    free(folder);
     return is_kept;
 }
 

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/rubric/rubric_settings.h"
 #include "tester/util/text.h"
 
@@ -31,14 +32,13 @@ static json_t *expansion_of(const json_t *definition, struct course *course,
 
     if (json_is_string(changes)) {
         const char *name = json_string_value(changes);
-        char *path = name[0] == '/' ? text_of("%s", name)
-                                    : text_of("%s/%s", course->folder, name);
-        json_t *file = json_deep_copy(json_object_get(definition, "file"));
+        OWNED char *path = name[0] == '/'
+                               ? text_of("%s", name)
+                               : text_of("%s/%s", course->folder, name);
+        json_auto_t *file = json_deep_copy(json_object_get(definition, "file"));
         snprintf(rubric.zone, sizeof(rubric.zone), "%s",
                  member_text(definition, "zone"));
         is_read = file && rubric_add_json(&rubric, path, NULL, file);
-        json_decref(file);
-        free(path);
     } else if (json_is_object(changes) && !course_has_folder(course, lab)) {
         json_object_set(course->labs, lab, changes);
         json_object_del(course->top, "zone");
@@ -148,19 +148,17 @@ void revision_apply(json_t *kept, const struct options *options,
 {
     const char *lab = options->grade.lab;
     struct course course;
-    json_t *present = course_open(&course, options->grade.course)
-                          ? revision_definition(&course, lab)
-                          : NULL;
+    json_auto_t *present = course_open(&course, options->grade.course)
+                               ? revision_definition(&course, lab)
+                               : NULL;
 
     if (present && !json_equal(present, options->term.definition)) {
-        json_t *before = expansion_of(options->term.definition, &course, lab);
-        json_t *expanded = rubric_expanded(now);
+        json_auto_t *before =
+            expansion_of(options->term.definition, &course, lab);
+        json_auto_t *expanded = rubric_expanded(now);
         before = before ? before : json_deep_copy(kept);
         merge(kept, before, expanded);
-        json_decref(expanded);
-        json_decref(before);
     }
 
-    json_decref(present);
     course_free(&course);
 }

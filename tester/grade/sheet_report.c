@@ -222,7 +222,7 @@ static void add_provisional(const struct sheet *sheet, json_t *report)
 /* Only the staff see these members, as a fault may quote a hidden test. */
 static void add_undecided(const struct sheet *sheet, json_t *report)
 {
-    json_t *faults = json_array();
+    json_auto_t *faults = json_array();
     for (size_t i = 0; i < sheet->rubric->count; i++) {
         const json_t *details = sheet->marks[i].details;
         if (mark_has_test_fault(&sheet->marks[i])) {
@@ -238,7 +238,6 @@ static void add_undecided(const struct sheet *sheet, json_t *report)
     if (json_array_size(faults) > 0) {
         json_object_set(report, "test_faults", faults);
     }
-    json_decref(faults);
 }
 
 static void add_time(json_t *object, time_t submitted)
@@ -374,9 +373,8 @@ static double score_of_unsettled(const struct sheet *sheet)
         }
     }
 
-    json_t *report = report_of_marks(&rest);
+    json_auto_t *report = report_of_marks(&rest);
     double score = member_number(report, "score");
-    json_decref(report);
     free(rest.marks);
     free(rubric.items);
     return score;

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnosis.h"
 #include "tester/run/report/findings.h"
@@ -73,7 +74,7 @@ static void print_unsafe(const struct suite *suite, const struct lab_test *test,
     struct options strictly = *suite->options;
     struct results again;
     job.run.settings.state_warns = strictly.settings.state_warns = false;
-    struct verdict *verdict =
+    OWNED struct verdict *verdict =
         runner_run_one((struct runner_options){.copies = lab_test_copies(test),
                                                .stop = interrupt_watch()},
                        &job, NULL);
@@ -96,7 +97,6 @@ static void print_unsafe(const struct suite *suite, const struct lab_test *test,
     }
     closing_print_next(strictly, test, unsafe);
     results_release(&again);
-    free(verdict);
 }
 
 /* False: the whole run does not confirm the step. */
@@ -112,7 +112,7 @@ static bool print_step(const struct suite *suite, const struct lab_test *test,
     if (found.findings.step[0] == '\0') {
         return false;
     }
-    char *lines = findings_text(&found.findings, "", 2);
+    OWNED char *lines = findings_text(&found.findings, "", 2);
     print_heading(suite, test, outcome,
                   "warning: it passed, but a server made a mistake",
                   rule->code);
@@ -122,7 +122,6 @@ static bool print_step(const struct suite *suite, const struct lab_test *test,
     closing_print_next(options, test, outcome);
     last_failure_save(&options, test, outcome->seed, suite->impl.path,
                       rule->code);
-    free(lines);
     return true;
 }
 
@@ -193,17 +192,15 @@ void closing_print(struct suite *suite)
                !check_passes(suite, &unread)) {
         unread.seen[0] = '\0';
         findings_shorten(&unread, UNREAD_LINES);
-        char *lines = findings_text(&unread, "", 2);
+        OWNED char *lines = findings_text(&unread, "", 2);
         if (is_screen) {
-            json_t *warnings = json_array();
+            json_auto_t *warnings = json_array();
             for (size_t i = 0; i < suite->results.test_count; i++) {
                 warnings_collect(warnings, &suite->results.tests[i]);
             }
             warnings_print(warnings);
-            json_decref(warnings);
         }
         printf("%s%s", lines[0] ? "Some mistakes would go unnoticed:\n" : "",
                lines);
-        free(lines);
     }
 }

@@ -36,7 +36,7 @@ static json_t *steps_of_rubric(const struct options *options)
 json_t *ladder_read(const struct options *options)
 {
     struct course course = {.folder = NULL};
-    json_t *lab =
+    json_auto_t *lab =
         !options->grade.course || course_open(&course, options->grade.course)
             ? course_description(&course, options->grade.lab)
             : NULL;
@@ -46,7 +46,6 @@ json_t *ladder_read(const struct options *options)
     } else if (!steps) {
         steps = steps_of_rubric(options);
     }
-    json_decref(lab);
     course_free(&course);
     return steps;
 }

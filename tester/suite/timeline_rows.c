@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/util/terminal.h"
 #include "tester/util/text.h"
 
@@ -63,10 +64,8 @@ size_t timeline_room(enum timeline_size size)
 
 static size_t height_of(const struct layout *layout)
 {
-    char *text = text_of_layout(layout);
-    size_t height = timeline_height(text);
-    free(text);
-    return height;
+    OWNED char *text = text_of_layout(layout);
+    return timeline_height(text);
 }
 
 static bool is_too_long(const struct layout *layout)
@@ -138,8 +137,7 @@ size_t timeline_rows_print(struct row *rows, size_t count, const char *heading,
         shorten(&layout, size);
     }
 
-    char *text = text_of_layout(&layout);
+    OWNED char *text = text_of_layout(&layout);
     fputs(text, stdout);
-    free(text);
     return height_of(&layout);
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 
@@ -32,7 +33,7 @@ static int least(int a, int b, int c)
 int edit_distance(const char *a, const char *b)
 {
     size_t columns = strlen(b) + 1;
-    int *row = lab_xcalloc(columns, sizeof(*row));
+    OWNED int *row = lab_xcalloc(columns, sizeof(*row));
     for (size_t j = 0; j < columns; j++) {
         row[j] = (int)j;
     }
@@ -47,9 +48,7 @@ int edit_distance(const char *a, const char *b)
             diagonal = above;
         }
     }
-    int distance = row[columns - 1];
-    free(row);
-    return distance;
+    return row[columns - 1];
 }
 
 bool resembles(const char *word, const char *name)

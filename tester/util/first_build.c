@@ -9,6 +9,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/util/child.h"
 #include "tester/util/complain.h"
 #include "tester/util/program_path.h"
@@ -16,37 +17,32 @@
 
 static bool make_rest(const char *root)
 {
-    char *script = text_of("%s/tools/finish_build.sh", root);
+    OWNED char *script = text_of("%s/tools/finish_build.sh", root);
     pid_t child = child_start(SIGTERM);
     if (child == 0) {
         execl(script, script, "rest", (char *)NULL);
         complain("cannot run %s: %s", script, strerror(errno));
         _exit(2);
     }
-    free(script);
     return child > 0 && child_wait(child) == 0;
 }
 
 static char *marker_path(void)
 {
-    char *directory = program_directory();
-    char *marker = text_of("%s/unfinished", directory);
-    free(directory);
-    return marker;
+    OWNED char *directory = program_directory();
+    return text_of("%s/unfinished", directory);
 }
 
 bool first_build_is_unfinished(void)
 {
-    char *marker = marker_path();
-    bool is = access(marker, F_OK) == 0;
-    free(marker);
-    return is;
+    OWNED char *marker = marker_path();
+    return access(marker, F_OK) == 0;
 }
 
 void first_build_finish(void)
 {
     static bool tried;
-    char *marker = marker_path(), *root = program_root();
+    OWNED char *marker = marker_path(), *root = program_root();
     int fd = tried ? -1 : open(marker, O_RDONLY | O_CLOEXEC);
     tried = true;
     /* Another raftlab may be building, and then removes the marker. */
@@ -57,6 +53,4 @@ void first_build_finish(void)
     if (fd >= 0) {
         close(fd);
     }
-    free(marker);
-    free(root);
 }

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/util/append.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
@@ -49,12 +50,10 @@ static char *place_of(const char *path)
     }
 
     const char *name = text_base_name(path);
-    char *folder = text_of("%.*s.", (int)(name - path), path);
-    char *real = realpath(folder, NULL);
+    OWNED char *folder = text_of("%.*s.", (int)(name - path), path);
+    OWNED char *real = realpath(folder, NULL);
     place = text_of("%s/%s", real ? real : folder, name);
 
-    free(real);
-    free(folder);
     return place;
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 
 void pids_add(struct pids *pids, pid_t pid)
 {
@@ -47,12 +48,11 @@ static void add_children_of_thread(struct pids *pids, pid_t parent,
         return;
     }
 
-    char *word = NULL;
+    OWNED char *word = NULL;
     size_t room = 0;
     while (getdelim(&word, &room, ' ', file) > 0) {
         pids_add(pids, (pid_t)strtol(word, NULL, 10));
     }
-    free(word);
     fclose(file);
 }
 

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -139,9 +140,8 @@ static void wrap(const char *text, size_t size, size_t columns, size_t *column,
             fwrite(text, 1, length, to);
             *column += width;
         } else {
-            char *line = text_of("%.*s", (int)length, text);
+            OWNED char *line = text_of("%.*s", (int)length, text);
             wrap_line(line, command_in(line), columns, column, to);
-            free(line);
         }
         if (newline) {
             fputc('\n', to);
@@ -167,14 +167,13 @@ void print_wrapped(size_t columns, char *text)
 
 size_t terminal_rows(const char *text, size_t columns)
 {
-    char *wrapped = terminal_wrapped(text ? text : "", columns);
+    OWNED char *wrapped = terminal_wrapped(text ? text : "", columns);
     size_t rows = 0;
     for (const char *at = wrapped; *at != '\0'; at += *at == '\n') {
         size_t length = strcspn(at, "\n"), width = width_of(at, length);
         rows += columns > 0 && width > 0 ? (width + columns - 1) / columns : 1;
         at += length;
     }
-    free(wrapped);
     return rows;
 }
 
@@ -209,8 +208,8 @@ void terminal_wrap_stdout(void)
 
 void terminal_print_arguments(const char *label, const char *arguments)
 {
-    char *start = text_as_line(label), *rest = text_as_line(arguments);
-    char *line = text_of("%s%s", start, rest);
+    OWNED char *start = text_as_line(label), *rest = text_as_line(arguments);
+    OWNED char *line = text_of("%s%s", start, rest);
     size_t columns = terminal_width();
 
     /* A second wrapping would break a word that is longer than a row. */
@@ -220,10 +219,6 @@ void terminal_print_arguments(const char *label, const char *arguments)
               &(size_t){0}, to);
     fputc('\n', to);
     fflush(to);
-
-    free(line);
-    free(rest);
-    free(start);
 }
 
 /* False: there is no pager. As in git, less by default keeps colours, and
@@ -248,12 +243,11 @@ static bool page(const char *text)
 void terminal_show(const char *text)
 {
     size_t columns = terminal_width(), height = terminal_height(STDOUT_FILENO);
-    char *wrapped = terminal_wrapped(text, columns);
+    OWNED char *wrapped = terminal_wrapped(text, columns);
     if (height == 0 || terminal_rows(text, columns) < height ||
         !page(wrapped)) {
         fputs(stdout == wrapping ? text : wrapped, stdout);
     }
-    free(wrapped);
 }
 
 void capture_begin(struct capture *capture)

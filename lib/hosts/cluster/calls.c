@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "hosts/cluster/frame.h"
 #include "hosts/cluster/sockets.h"
 
@@ -185,8 +186,8 @@ static struct service *services;
 static bool handle(int fd, const struct labrpc_method *method, void *receiver,
                    struct bytes body)
 {
-    void *args = lab_xcalloc(1, method->args->size);
-    void *reply = lab_xcalloc(1, method->reply->size);
+    OWNED void *args = lab_xcalloc(1, method->args->size);
+    OWNED void *reply = lab_xcalloc(1, method->reply->size);
     bool ok = receiver && record_unpack(method->args, body, args) == LAB_OK;
     if (ok) {
         cluster.gauges[cluster.me].handlers++;
@@ -196,8 +197,6 @@ static bool handle(int fd, const struct labrpc_method *method, void *receiver,
     }
     record_free(method->args, args);
     record_free(method->reply, reply);
-    free(args);
-    free(reply);
     return ok;
 }
 

@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
+
 enum { HEAD = sizeof(uint32_t), FIRST_READ_BYTES = 4096 };
 
 struct bytes frame_pack(const char *method, struct record_type *type,
@@ -29,7 +31,7 @@ struct bytes frame_pack(const char *method, struct record_type *type,
 bool frame_read(frame_source *pull, void *source, struct frame *frame)
 {
     size_t room = FIRST_READ_BYTES, got = 0, wanted = HEAD, n = 1;
-    uint8_t *wire = lab_xmalloc(room);
+    OWNED uint8_t *wire = lab_xmalloc(room);
     while (got < wanted && wanted - HEAD <= FRAME_BYTES_MAX && n > 0) {
         if (got == room) {
             room *= 2;
@@ -43,8 +45,6 @@ bool frame_read(frame_source *pull, void *source, struct frame *frame)
             wanted = HEAD + (size_t)le32toh(head);
         }
     }
-    bool ok = got == wanted &&
-              UNPACK(frame, bytes_of(wire + HEAD, got - HEAD), frame) == LAB_OK;
-    free(wire);
-    return ok;
+    return got == wanted &&
+           UNPACK(frame, bytes_of(wire + HEAD, got - HEAD), frame) == LAB_OK;
 }

@@ -7,6 +7,7 @@
 #include <time.h>
 #include <utlist.h>
 
+#include "base/owned.h"
 #include "hosts/cluster/cluster.h"
 #include "hosts/cluster/journal.h"
 
@@ -257,7 +258,7 @@ bool persister_next(struct persister *ps, struct persister_done *done)
     while (!ps->open) {
         pthread_cond_wait(&ps->begun, &ps->mu);
     }
-    struct open_write *oldest = ps->open;
+    OWNED struct open_write *oldest = ps->open;
     if (!oldest->durable) {
         await_batch(ps);
         store_batch(ps);
@@ -265,7 +266,6 @@ bool persister_next(struct persister *ps, struct persister_done *done)
     DL_DELETE(ps->open, oldest);
     pthread_mutex_unlock(&ps->mu);
     *done = (struct persister_done){oldest->tag, true};
-    free(oldest);
     return true;
 }
 

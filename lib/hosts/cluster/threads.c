@@ -13,6 +13,7 @@
 #include <uthash.h>
 #include <utlist.h>
 
+#include "base/owned.h"
 #include "hosts/cluster/sockets.h"
 
 enum { IDLE_MAX = 256 };
@@ -78,7 +79,7 @@ static bool becomes_idle(struct thread *self)
 
 static void forget(void *argument)
 {
-    struct thread *self = argument;
+    OWNED struct thread *self = argument;
     pthread_mutex_lock(&mu);
     HASH_DELETE(hh, threads, self);
     pthread_mutex_unlock(&mu);
@@ -86,7 +87,6 @@ static void forget(void *argument)
         libc_detach(self->id);
     }
     sem_destroy(&self->wanted);
-    free(self);
 }
 
 static void *run(void *argument)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/harness/chance.h"
 #include "tester/cluster/harness/observe.h"
 #include "tester/cluster/oracle/oracle.h"
@@ -300,9 +301,8 @@ static void observe_cluster(struct drawing *d)
 static void record(const struct drawing *d)
 {
     if (d->c->lab->run->tape_fd > 0) {
-        char *text = scenario_text(&d->scenario);
+        OWNED char *text = scenario_text(&d->scenario);
         tell_thread(EPISODE_EVENT, ARGS(WORD("scenario", 0, text)));
-        free(text);
     }
 }
 

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "base/random.h"
 #include "raftapi/service.h"
 #include "tester/cluster/harness/lab.h"
@@ -35,13 +36,11 @@ static void log_call(const char *who, int server, const struct test_rpc *rpc,
     if (!lab_log_shows("tester") || door_replays()) {
         return;
     }
-    char *asked = record_print(rpc->args, args);
-    char *answer = reply ? record_print(rpc->reply, reply) : NULL;
+    OWNED char *asked = record_print(rpc->args, args);
+    OWNED char *answer = reply ? record_print(rpc->reply, reply) : NULL;
     lab_log("tester", "%s server %d: %s %.200s%s%.200s", who, server,
             strchr(rpc->name, '.') + 1, asked, answer ? " -> " : "",
             answer ? answer : "");
-    free(answer);
-    free(asked);
 }
 
 /* ---- A server calls the test ---------------------------------------------*/
@@ -252,15 +251,13 @@ void own_repeat_call(struct cluster *c, int server, const char *method,
         return;
     }
     const struct test_rpc *rpc = entry->data;
-    void *args = lab_xcalloc(1, rpc->args->size);
-    void *reply = lab_xcalloc(1, rpc->reply->size);
+    OWNED void *args = lab_xcalloc(1, rpc->args->size);
+    OWNED void *reply = lab_xcalloc(1, rpc->reply->size);
     if (record_unpack(rpc->args, packed, args) == LAB_OK) {
         call(c, (struct deadline){0}, server, rpc, args, reply);
     }
     record_free(rpc->args, args);
     record_free(rpc->reply, reply);
-    free(args);
-    free(reply);
 }
 
 /* Its own stream of random numbers: a tape repeats it, but not the body. */

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "labapi/test_convergence.h"
 #include "lincheck/converge.h"
 #include "tester/cluster/harness/lab.h"
@@ -125,13 +126,12 @@ void test_record_elements(struct cluster *c, const struct set_element *elements,
                           size_t count)
 {
     struct converge_call call = watched(c, true, true);
-    struct converge_update *list = lab_xcalloc(count + 1, sizeof(*list));
+    OWNED struct converge_update *list = lab_xcalloc(count + 1, sizeof(*list));
     for (size_t i = 0; i < count; i++) {
         list[i].id = elements[i].id;
         list[i].content = elements[i].content;
     }
     check_read(c, converge_read_set(history.is, call, list, count));
-    free(list);
 }
 
 void test_record_sum(struct cluster *c, int64_t value)

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/cluster/harness/blame.h"
 #include "tester/cluster/harness/clients/clients.h"
@@ -56,9 +57,8 @@ struct sentence {
 sentence_of(const char *format, va_list arguments)
 {
     struct sentence sentence;
-    char *converted = text_as_utf8(format);
+    OWNED char *converted = text_as_utf8(format);
     vsnprintf(sentence.text, sizeof(sentence.text), converted, arguments);
-    free(converted);
     return sentence;
 }
 

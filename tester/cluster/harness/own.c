@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "lincheck/lincheck.h"
 #include "tester/util/append.h"
@@ -135,11 +136,8 @@ static void add_role(const struct test_entry *entry)
 /* 0: the lab has no such kind. */
 static enum role role_of_kind(const char *lab, const char *kind)
 {
-    char *maker = text_of("%s_make", kind);
-    enum role role =
-        own_find(ENTRY_KIND, lab, kind) ? role_with_function(maker) : 0;
-    free(maker);
-    return role;
+    OWNED char *maker = text_of("%s_make", kind);
+    return own_find(ENTRY_KIND, lab, kind) ? role_with_function(maker) : 0;
 }
 
 /* ---- Tests ---------------------------------------------------------------*/

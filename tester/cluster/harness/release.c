@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "raftapi/service.h"
 #include "sim/plugin.h"
 #include "tester/cluster/harness/clients/clients_state.h"
@@ -25,12 +26,11 @@ static void remove_hooks(void)
 static void release_clients(struct clients *clients)
 {
     while (clients->youngest) {
-        struct client *client = clients->youngest;
+        OWNED struct client *client = clients->youngest;
         clients->youngest = client->older;
         free(client->ends);
         free(client->shuffled);
         free(client->end_names);
-        free(client);
     }
 
     lin_result_release(&clients->decided);
@@ -71,7 +71,7 @@ static void release_cluster(struct lab *lab)
 
 void lab_test_release(void)
 {
-    struct lab *lab = lab_running();
+    OWNED struct lab *lab = lab_running();
     LAB_ASSERT(lab->run->hosted && !lab->run->real);
     LAB_ASSERT(!lab->flows && lab->group_count <= 1);
 
@@ -84,5 +84,4 @@ void lab_test_release(void)
     lab_set_running(NULL);
     free(lab->servers);
     free(lab->names);
-    free(lab);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/scenario/format/rotated.h"
 #include "tester/cluster/tape/settings_table.h"
 #include "tester/util/hash.h"
@@ -15,11 +16,10 @@
 static char *settings_text(struct run_settings settings)
 {
     settings.branch = NULL; /* the tape has its branches as actions */
-    json_t *object = settings_json(settings);
+    json_auto_t *object = settings_json(settings);
     char *text = json_dumps(object, JSON_COMPACT);
     LAB_ASSERT(text);
 
-    json_decref(object);
     return text;
 }
 
@@ -29,21 +29,17 @@ int tape_end(FILE *file, const struct lab_test *test, const struct lab_run *run,
 {
     const char *slash = strrchr(impl, '/');
     struct hash impl_hash = hash_file_or_empty(impl);
-    char *scenario =
+    OWNED char *scenario =
         test->scenario ? scenario_text(scenario_at(test, run->seed)) : NULL;
-    char *settings = settings_text(run->settings);
+    OWNED char *settings = settings_text(run->settings);
 
-    int error = tape_write_head(file, test, run, verdict,
-                                &(struct tape_origin){
-                                    .impl = slash ? slash + 1 : impl,
-                                    .impl_hash = impl_hash.text,
-                                    .program_hash = hash_program(),
-                                    .scenario = scenario,
-                                    .settings = settings,
-                                    .diagnosis = diagnosis,
-                                });
-
-    free(scenario);
-    free(settings);
-    return error;
+    return tape_write_head(file, test, run, verdict,
+                           &(struct tape_origin){
+                               .impl = slash ? slash + 1 : impl,
+                               .impl_hash = impl_hash.text,
+                               .program_hash = hash_program(),
+                               .scenario = scenario,
+                               .settings = settings,
+                               .diagnosis = diagnosis,
+                           });
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "base/text.h"
 #include "sim/detector.h"
 #include "sim/heap/fence.h"
@@ -180,7 +181,7 @@ struct bad_memory bad_memory_watch(struct text *text, struct runner_job job,
     struct bad_memory found = {.at = 0};
     job.run.settings.race = true;
     struct repeated again = repeat_run(job, how);
-    struct verdict *verdict = again.verdict;
+    OWNED struct verdict *verdict = again.verdict;
 
     /* With the same hash and rule, it is the error that the first run has
      * reported. */
@@ -190,6 +191,5 @@ struct bad_memory bad_memory_watch(struct text *text, struct runner_job job,
         verdict->run.site_count > 0 && verdict->run.sites[0].role == SIM_ACTS) {
         found = describe(text, verdict);
     }
-    free(verdict);
     return found;
 }

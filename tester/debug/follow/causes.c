@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/debug/follow/account.h"
 
 struct aim aim_at_write(const struct facts *facts, uint32_t write)
@@ -236,12 +237,9 @@ struct text tell_snapshot(struct account *account, enum part part,
 
 static bool supplies_data(const struct account *account, struct aim aim)
 {
-    struct excerpt *excerpt = lab_xmalloc(sizeof(*excerpt));
+    OWNED struct excerpt *excerpt = lab_xmalloc(sizeof(*excerpt));
     excerpt_of(excerpt, account->facts, account->sources, aim);
-    bool supplies =
-        excerpt->count > 0 && excerpt->at[0].bearing == SUPPLIES_DATA;
-    free(excerpt);
-    return supplies;
+    return excerpt->count > 0 && excerpt->at[0].bearing == SUPPLIES_DATA;
 }
 
 void tell_changed_request(struct account *account, const struct clerk_op *op,
@@ -399,7 +397,7 @@ uint32_t tell_inputs(struct account *account, enum part part, uint32_t turn,
     const struct facts *facts = account->facts;
     uint32_t field = 0;
 
-    struct excerpt *excerpt = lab_xmalloc(sizeof(*excerpt));
+    OWNED struct excerpt *excerpt = lab_xmalloc(sizeof(*excerpt));
     account_wants(account, turn);
     bool hangs = turn_at(facts, turn)->kind == TURN_HANDLER &&
                  call_at(facts, turn_at(facts, turn)->call)->answered == 0;
@@ -432,6 +430,5 @@ uint32_t tell_inputs(struct account *account, enum part part, uint32_t turn,
                         true);
         }
     }
-    free(excerpt);
     return field;
 }

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/debug/follow/account.h"
 
 enum { SILENCE_US = 5000000, TRIES_TOLD = 2, ANY_SERVER = -1 };
@@ -343,7 +344,7 @@ void explain_operation(struct account *account)
 {
     const struct facts *facts = account->facts;
     const struct subject *subject = &facts->survey->subject;
-    struct id_field *fields = id_fields(facts);
+    OWNED struct id_field *fields = id_fields(facts);
     uint32_t left =
         subject->role == SUBJECT_STUCK_OPERATION ? leftover(facts, fields) : 0;
     int64_t first =
@@ -377,5 +378,4 @@ void explain_operation(struct account *account)
                    left > 0 ? second : first, ANY_SERVER);
         tell_timers(account, fields, second);
     }
-    free(fields);
 }

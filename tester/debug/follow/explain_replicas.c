@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/debug/follow/account.h"
 #include "tester/util/number_map.h"
 
@@ -78,9 +79,10 @@ static struct difference *find_differences(const struct facts *facts)
     if (width * trace->lives.count > SUMS_MAX) {
         return found;
     }
-    uint64_t *sums = lab_xcalloc(width * trace->lives.count, sizeof(*sums));
-    bool *is_seen = lab_xcalloc(trace->lives.count, sizeof(*is_seen));
-    struct point *points = find_points(facts);
+    OWNED uint64_t *sums =
+        lab_xcalloc(width * trace->lives.count, sizeof(*sums));
+    OWNED bool *is_seen = lab_xcalloc(trace->lives.count, sizeof(*is_seen));
+    OWNED struct point *points = find_points(facts);
     struct number_map marks = {0};
     uint32_t next = 1;
     for (const struct point *point = points; point->turn > 0; point++) {
@@ -114,9 +116,6 @@ static struct difference *find_differences(const struct facts *facts)
         }
     }
     number_map_free(&marks);
-    free(points);
-    free(is_seen);
-    free(sums);
     return found;
 }
 
@@ -360,7 +359,7 @@ static void tell_steps(struct account *account, struct difference difference,
 void explain_replicas(struct account *account)
 {
     const struct facts *facts = account->facts;
-    struct difference *found = find_differences(facts);
+    OWNED struct difference *found = find_differences(facts);
     uint32_t best = 0, least = UINT32_MAX;
     for (uint32_t i = 1; i < facts->trace->field_count; i++) {
         uint32_t order = found[i].later.order;
@@ -393,5 +392,4 @@ void explain_replicas(struct account *account)
                  later.index);
         put_difference(&text, facts, found[best], best);
     }
-    free(found);
 }

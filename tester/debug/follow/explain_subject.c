@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/debug/follow/account.h"
 #include "tester/util/server_names.h"
 
@@ -236,7 +237,8 @@ static int direction_of(const struct facts *facts, uint32_t number)
 static void tell_fall(struct account *account)
 {
     const struct facts *facts = account->facts;
-    int *balance = lab_xcalloc(facts->trace->field_count, sizeof(*balance));
+    OWNED int *balance =
+        lab_xcalloc(facts->trace->field_count, sizeof(*balance));
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         int direction = direction_of(facts, i);
         balance[cell_of(facts, facts->effects.at[i].after)->field] +=
@@ -251,7 +253,6 @@ static void tell_fall(struct account *account)
             break;
         }
     }
-    free(balance);
 }
 
 static void tell_number(struct account *account)

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "tester/cluster/harness/roles.h"
 #include "tester/util/number_map.h"
 
@@ -14,8 +15,9 @@
 static void find_effects(struct facts *facts)
 {
     const struct journal *trace = facts->trace;
-    uint32_t *start = lab_xcalloc(trace->writes.count, sizeof(*start));
-    bool *is_followed = lab_xcalloc(trace->writes.count, sizeof(*is_followed));
+    OWNED uint32_t *start = lab_xcalloc(trace->writes.count, sizeof(*start));
+    OWNED bool *is_followed =
+        lab_xcalloc(trace->writes.count, sizeof(*is_followed));
     for (uint32_t i = 1; i < trace->writes.count; i++) {
         const struct journal_write *write = write_at(facts, i);
         bool goes_on = write->before > 0 &&
@@ -31,8 +33,6 @@ static void find_effects(struct facts *facts)
             *JOURNAL_ADD(facts->effects) = (struct effect){start[i], i};
         }
     }
-    free(start);
-    free(is_followed);
 }
 
 struct counts {
@@ -118,7 +118,7 @@ static void classify(struct facts *facts, struct field_facts *field,
 static void classify_fields(struct facts *facts)
 {
     const struct journal *trace = facts->trace;
-    struct counts *all = lab_xcalloc(trace->field_count, sizeof(*all));
+    OWNED struct counts *all = lab_xcalloc(trace->field_count, sizeof(*all));
     struct number_map writers = {0};
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         uint32_t number = facts->effects.at[i].after;
@@ -145,7 +145,6 @@ static void classify_fields(struct facts *facts)
         classify(facts, &facts->fields[i], &all[i]);
     }
     number_map_free(&writers);
-    free(all);
 }
 
 /* A table with an element for each server gets them all in one turn. */

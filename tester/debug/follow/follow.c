@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/debug/follow/account.h"
 #include "tester/debug/follow/layers.h"
 #include "tester/debug/follow/messages.h"
@@ -198,7 +199,7 @@ static void follow(const struct followed_run *run, const struct survey *survey,
         .last_event = window.last->events,
         .describe = message_describe,
         .context = survey};
-    struct layout *layout =
+    OWNED struct layout *layout =
         variables_layout(run->solution, run->job.test, tracing.is_service);
     struct recorder_plan plan = {layout, window.first_step, true, &tracing};
     uint64_t hash = window.last->hash;
@@ -218,7 +219,6 @@ static void follow(const struct followed_run *run, const struct survey *survey,
         }
         journal_free(&trace);
     }
-    free(layout);
 }
 
 static void explain_with_sources(struct followed_run *run,
@@ -227,7 +227,7 @@ static void explain_with_sources(struct followed_run *run,
                                  struct explanation *to)
 {
     static struct survey survey;
-    struct locals *locals =
+    OWNED struct locals *locals =
         variables_locals(run->solution, inquiry->fenced.has_access
                                             ? inquiry->place
                                             : &inquiry->verdict->sites.end);
@@ -246,7 +246,6 @@ static void explain_with_sources(struct followed_run *run,
     }
 
     explain_unset(to, run, inquiry, sources, locals);
-    free(locals);
 }
 
 void follow_run(struct followed_run run, const struct inquiry *inquiry,

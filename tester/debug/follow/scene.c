@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "tester/debug/follow/runs.h"
 
 enum { UNWOUND_MAX = 48 };
@@ -150,7 +151,7 @@ void scene_take(struct scene *scene, const struct scene_plan *plan,
                 struct path *path)
 {
     const struct source_lines *sources = plan->sources;
-    struct open_call *calls = lab_xcalloc(SCENE_FRAMES, sizeof(*calls));
+    OWNED struct open_call *calls = lab_xcalloc(SCENE_FRAMES, sizeof(*calls));
     size_t count = unwind(calls, sources);
     if (count > 0 && path->count > 0) {
         recall_all(calls, count, sources, path);
@@ -174,7 +175,6 @@ void scene_take(struct scene *scene, const struct scene_plan *plan,
             }
         }
     }
-    free(calls);
 }
 
 /* ---- In the process that explains ----------------------------------------*/

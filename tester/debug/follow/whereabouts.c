@@ -4,6 +4,8 @@
 
 #include <stdlib.h>
 
+#include "base/owned.h"
+
 /* The store has held the get's result. Among such fields, it is the last to
  * receive the value before the write returns, since a log comes before it and a
  * remembered result after it. */
@@ -109,7 +111,8 @@ static uint32_t turning_write(const struct facts *facts, struct effect effect)
 void whereabouts_open(struct whereabouts *places, const struct facts *facts)
 {
     const struct journal *trace = facts->trace;
-    struct pending *lives = lab_xcalloc(trace->lives.count, sizeof(*lives));
+    OWNED struct pending *lives =
+        lab_xcalloc(trace->lives.count, sizeof(*lives));
     *places = (struct whereabouts){facts, find_store(facts), {NULL, 0}};
     for (uint32_t i = 0; i < facts->effects.count; i++) {
         struct effect effect = facts->effects.at[i];
@@ -137,7 +140,6 @@ void whereabouts_open(struct whereabouts *places, const struct facts *facts)
         qsort(places->events.at, places->events.count,
               sizeof(struct whereabout), by_write);
     }
-    free(lives);
 }
 
 void whereabouts_close(struct whereabouts *places)

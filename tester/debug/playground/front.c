@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/debug/view/page.h"
 #include "tester/debug/view/quote.h"
 #include "tester/run/setup/from_source.h"
@@ -42,7 +43,7 @@ char *front_page(const char *impl, const struct scenario *first)
 static bool check_story(const char *name)
 {
     json_t *lectures = json_loads(front_lectures, 0, NULL), *lecture, *story;
-    char *names = NULL;
+    OWNED char *names = NULL;
     size_t i, k;
     bool exists = false;
     LAB_ASSERT(lectures);
@@ -60,7 +61,6 @@ static bool check_story(const char *name)
                  name, names);
     }
 
-    free(names);
     json_decref(lectures);
     return exists;
 }
@@ -71,9 +71,7 @@ char *front_recording(const char *name)
         return NULL;
     }
 
-    char *members =
+    OWNED char *members =
         text_of("\"opens\":\"%s\",\"lectures\":%s", name, front_recordings);
-    char *page = page_live(members, strlen(members));
-    free(members);
-    return page;
+    return page_live(members, strlen(members));
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/run/setup/building.h"
 #include "tester/run/setup/from_source.h"
 #include "tester/util/files.h"
@@ -48,7 +49,7 @@ static bool build_and_check(const struct options *options, const char *cache,
                             const char *plugin)
 {
     struct implementation impl;
-    char *draft = text_of("%s/%d.so", cache, (int)getpid());
+    OWNED char *draft = text_of("%s/%d.so", cache, (int)getpid());
     struct options build = to_build(options), built = *options;
     build.output_path = built.impl = draft;
     folder_clear(cache, "*.so");
@@ -61,7 +62,6 @@ static bool build_and_check(const struct options *options, const char *cache,
             usable = false;
         }
     }
-    free(draft);
     return usable;
 }
 
@@ -74,14 +74,13 @@ bool solution_open(const struct options *options, const struct digest *stamp,
     if (stamp->hex[0] == '\0') {
         return false; /* solution_stamp() has said why */
     }
-    char *plugin = text_of("%s/%s.so", cache, stamp->hex);
+    OWNED char *plugin = text_of("%s/%s.so", cache, stamp->hex);
     bool opened = (access(plugin, F_OK) == 0 ||
                    build_and_check(options, cache, plugin)) &&
                   implementation_open_unprobed(plugin, false, impl);
     if (opened) {
         implementation_name(impl, options->impl);
     }
-    free(plugin);
     return opened;
 }
 
@@ -93,7 +92,7 @@ void solution_variables(const struct options *options,
     struct options cached = *options, build = to_build(options);
     struct recordable solution = recordable_of(&cached, impl);
     /* It lies beside the plug-in, and is removed with that. */
-    char *lined = text_of("%s.lines.so", impl->path);
+    OWNED char *lined = text_of("%s.lines.so", impl->path);
     build.output_path = lined;
     build.lines = true;
     if (solution.impl && from_source_applies(options->impl) &&
@@ -105,5 +104,4 @@ void solution_variables(const struct options *options,
                        verdict->run.steps, WANT_WRITES);
     }
     recordable_close(&solution);
-    free(lined);
 }

@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "labrpc/flow.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
@@ -73,9 +74,8 @@ static void write_cause(struct runner_job job, const struct verdict *verdict,
                                       .with_place = is_story};
     if (verdict->kind == VERDICT_FAIL) {
         diagnosis = diagnosis_of(job, asked);
-        char *lines = findings_text(findings, "", 0);
+        OWNED char *lines = findings_text(findings, "", 0);
         quote_member("cause", lines, TEXT_BYTES, to);
-        free(lines);
     } else if (is_story) {
         asked.scope = DIAGNOSE_STEPS;
         diagnosis = diagnosis_of(job, asked);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/run/setup/file_kinds.h"
 #include "tester/util/files.h"
 #include "tester/util/hash.h"
@@ -85,17 +86,12 @@ void shrunk_files_avoid_inputs(char stem[PATH_MAX])
 static bool copy_if_regular(const char *from, const char *to)
 {
     struct stat about;
-    char *real = realpath(from, NULL);
+    OWNED char *real = realpath(from, NULL);
     const char *name = text_base_name(to);
-    char *folder = text_of("%.*s.", (int)(name - to), to);
+    OWNED char *folder = text_of("%.*s.", (int)(name - to), to);
 
-    bool is_safe = !real || stat(real, &about) != 0 ||
-                   !S_ISREG(about.st_mode) || about.st_size == 0 ||
-                   file_duplicate(real, folder, name);
-
-    free(folder);
-    free(real);
-    return is_safe;
+    return !real || stat(real, &about) != 0 || !S_ISREG(about.st_mode) ||
+           about.st_size == 0 || file_duplicate(real, folder, name);
 }
 
 bool shrunk_backup_begin(struct shrunk_backup *backup, const char *stem)

@@ -9,6 +9,8 @@
 
 #include <stdlib.h>
 
+#include "base/owned.h"
+
 enum { NEARBY = 12 };
 
 static const struct journal_cell *cell_of(const struct journal *journal,
@@ -80,8 +82,9 @@ static struct found_log log_around(const struct journal *journal,
                                    uint32_t command)
 {
     struct found_log log = {.command = command};
-    struct votes *votes = lab_xcalloc(journal->names.count, sizeof(*votes));
-    bool *is_appended = lab_xcalloc(journal->terms.count, sizeof(bool));
+    OWNED struct votes *votes =
+        lab_xcalloc(journal->names.count, sizeof(*votes));
+    OWNED bool *is_appended = lab_xcalloc(journal->terms.count, sizeof(bool));
     uint32_t appends = 0;
     for (uint32_t i = 1; i < journal->writes.count; i++) {
         const struct journal_cell *cell = cell_of(journal, i);
@@ -112,15 +115,13 @@ static struct found_log log_around(const struct journal *journal,
             }
         }
     }
-    free(is_appended);
-    free(votes);
     return log;
 }
 
 /* Messages and queues hold commands too, but only for a moment. */
 static uint32_t longest_holder(const struct journal *journal)
 {
-    double *held = lab_xcalloc(journal->names.count, sizeof(*held));
+    OWNED double *held = lab_xcalloc(journal->names.count, sizeof(*held));
     uint32_t best = 0;
     for (uint32_t i = 1; i < journal->cells.count; i++) {
         uint64_t until = journal->end;
@@ -137,7 +138,6 @@ static uint32_t longest_holder(const struct journal *journal)
     for (uint32_t name = 1; name < journal->names.count; name++) {
         best = held[name] > held[best] ? name : best;
     }
-    free(held);
     return best;
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/debug/variables/layout.h"
 #include "tester/util/terminal.h"
 
@@ -78,8 +79,9 @@ static bool is_of_service(const struct journal *journal, uint32_t name)
 static void table_open(struct table *table, const struct journal *journal)
 {
     uint32_t count = 0;
-    uint32_t *order = journal_names_in_order(journal);
-    struct row *by_name = lab_xcalloc(journal->names.count, sizeof(*by_name));
+    OWNED uint32_t *order = journal_names_in_order(journal);
+    OWNED struct row *by_name =
+        lab_xcalloc(journal->names.count, sizeof(*by_name));
     *table = (struct table){
         .journal = journal,
         .cells = lab_xcalloc(journal->cells.count, sizeof(*table->cells)),
@@ -105,8 +107,6 @@ static void table_open(struct table *table, const struct journal *journal)
             }
         }
     }
-    free(by_name);
-    free(order);
 }
 
 /* ---- Entries -------------------------------------------------------------*/
@@ -312,7 +312,7 @@ static void choose_rows(const struct table *table, struct part *part,
                         size_t most)
 {
     size_t room[WORTHS] = {0};
-    int *worths = lab_xcalloc(table->row_count + 1, sizeof(*worths));
+    OWNED int *worths = lab_xcalloc(table->row_count + 1, sizeof(*worths));
     for (size_t i = 0; i < table->row_count; i++) {
         worths[i] = worth_of(table, &table->rows[i], part);
         room[worths[i]] += worths[i] > 0;
@@ -329,7 +329,6 @@ static void choose_rows(const struct table *table, struct part *part,
             part->rows[part->row_count++] = &table->rows[i];
         }
     }
-    free(worths);
 }
 
 static void format_heading(const struct part *part, int column,

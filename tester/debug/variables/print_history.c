@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
+
 enum { COLUMN_MAX = 44 };
 
 /* Does a name go on as the pattern does, up to the end of a member? An index
@@ -127,8 +129,9 @@ bool variables_print_history(const struct variables *variables,
     if (!variables_exist(variables) || name[0] == '\0') {
         return false;
     }
-    bool *selected = lab_xcalloc(journal->cells.count, sizeof(*selected));
-    uint32_t *writes = lab_xcalloc(journal->writes.count, sizeof(*writes));
+    OWNED bool *selected = lab_xcalloc(journal->cells.count, sizeof(*selected));
+    OWNED uint32_t *writes =
+        lab_xcalloc(journal->writes.count, sizeof(*writes));
     size_t count = 0;
     bool exists = select_cells(journal, name, false, selected) > 0 ||
                   select_cells(journal, name, true, selected) > 0;
@@ -151,14 +154,12 @@ bool variables_print_history(const struct variables *variables,
         fputs(count > 0 ? ":\n" : ": none\n", to);
         print_writes(variables, writes + first, count - first, to);
     }
-    free(writes);
-    free(selected);
     return exists;
 }
 
 void variables_put_names(struct text *to, const struct variables *variables)
 {
-    uint32_t *order = journal_names_in_order(&variables->journal);
+    OWNED uint32_t *order = journal_names_in_order(&variables->journal);
     for (const uint32_t *at = order; *at != 0; at++) {
         const char *name = journal_name(&variables->journal, *at);
         bool fits =
@@ -168,5 +169,4 @@ void variables_put_names(struct text *to, const struct variables *variables)
             break;
         }
     }
-    free(order);
 }

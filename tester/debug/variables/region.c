@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/debug/variables/emit.h"
 
 enum { BUCKETS = 1 << 12 };
@@ -114,11 +115,10 @@ static uint32_t emit_cell(struct region *region, size_t element, size_t leaf)
 {
     uint32_t number, life = shadow.life;
     if (region->names[leaf] == 0) {
-        char *name = name_of(region, leaf, "");
+        OWNED char *name = name_of(region, leaf, "");
         region->names[leaf] =
             emit_name(name, rank_of(region, leaf), region->index_count,
                       region->is_in_node);
-        free(name);
     }
     if (region->is_array) {
         region->indexes[region->index_count - 1] = (uint32_t)element;

@@ -8,6 +8,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "base/owned.h"
 #include "tester/debug/variables/find_log.h"
 #include "tester/debug/variables/views.h"
 #include "tester/util/number_map.h"
@@ -126,7 +127,7 @@ static int by_end(const void *a, const void *b, void *steps)
 static void add_steps(struct draft *draft, uint32_t first_write)
 {
     const struct journal *journal = &draft->variables->journal;
-    uint32_t *steps = lab_xcalloc(journal->turns.count, sizeof(*steps));
+    OWNED uint32_t *steps = lab_xcalloc(journal->turns.count, sizeof(*steps));
     size_t count = 0;
     for (uint32_t i = first_write; i < journal->writes.count; i++) {
         uint32_t step = journal->writes.at[i].turn;
@@ -139,7 +140,6 @@ static void add_steps(struct draft *draft, uint32_t first_write)
     for (size_t i = 0; i < count; i++) {
         add_step(draft, steps[i]);
     }
-    free(steps);
 }
 
 static uint64_t time_of(const struct journal *journal, uint32_t write)

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "lincheck/explain.h"
 #include "tester/cluster/harness/roles.h"
 #include "tester/debug/view/facts.h"
@@ -46,7 +47,7 @@ void rows_of_history(struct view_sheet *sheet,
 {
     size_t count = lin_op_count(history);
     int64_t first = INT64_MAX;
-    struct row **rows = lab_xcalloc(count + 1, sizeof(rows[0]));
+    OWNED struct row **rows = lab_xcalloc(count + 1, sizeof(rows[0]));
     for (size_t op = 0; op < count; op++) {
         rows[op] = add_op(sheet, history, op, first_lane, unit);
     }
@@ -64,5 +65,4 @@ void rows_of_history(struct view_sheet *sheet,
         first = blocked->at < first ? blocked->at : first;
         sheet->focus = first;
     }
-    free(rows);
 }

@@ -7,6 +7,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "sim/probe.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/harness/observe.h"
@@ -343,7 +344,7 @@ bool branches_repeat(struct branches *to, struct branch_source source,
     static struct branches control;
     struct plan plan = {source.code, REPEATED_WORK, UINT64_MAX};
     struct runner_job lined = job;
-    struct verdict *verdict =
+    OWNED struct verdict *verdict =
         recordable_instrument(source.solution, true, &lined)
             ? play(to, plan, lined)
             : NULL;
@@ -357,6 +358,5 @@ bool branches_repeat(struct branches *to, struct branch_source source,
         is_same = verdict && control.hash == to->hash;
     }
 
-    free(verdict);
     return is_same;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/debug/follow/layers.h"
 #include "tester/debug/why/branches.h"
 #include "tester/debug/why/listing.h"
@@ -91,7 +92,8 @@ static bool play(struct contrasting *c, struct neighbour other, uint64_t seed,
         job.run.settings.time_limit_s = 0;
     }
 
-    struct verdict *verdict = branches_play(&c->other, c->source, job, work);
+    OWNED struct verdict *verdict =
+        branches_play(&c->other, c->source, job, work);
     c->work += c->other.work + START_WORK * (uint64_t)other.test->servers;
 
     /* The same test may get stuck before it has called every function. */
@@ -104,7 +106,6 @@ static bool play(struct contrasting *c, struct neighbour other, uint64_t seed,
     if (counts) {
         count_run(c, &c->other, has_passed);
     }
-    free(verdict);
     return counts;
 }
 
@@ -275,7 +276,7 @@ void contrast_runs(struct evidence *evidence, struct runner_job job)
         return;
     }
 
-    struct contrasting *c = lab_xcalloc(1, sizeof(*c));
+    OWNED struct contrasting *c = lab_xcalloc(1, sizeof(*c));
     c->request = &evidence->request;
     c->source = (struct branch_source){&evidence->story.solution,
                                        evidence->variables->code};
@@ -294,5 +295,4 @@ void contrast_runs(struct evidence *evidence, struct runner_job job)
 
     source_lines_close(&c->sources);
     number_map_free(&c->takers);
-    free(c);
 }

@@ -60,7 +60,7 @@ struct neighbours neighbours_of(const struct lab_test *failing, unsigned roles,
                                 const char *course)
 {
     /* A handout's program lacks the hidden tests, but the staff's has them. */
-    json_t *shown = course ? tests_shown_by(course) : NULL;
+    json_auto_t *shown = course ? tests_shown_by(course) : NULL;
     struct neighbours found = {
         .has_seeds = !failing->tape && !failing->driven &&
                      !json_is_false(json_object_get(shown, failing->name))};
@@ -84,6 +84,5 @@ struct neighbours neighbours_of(const struct lab_test *failing, unsigned roles,
         }
     }
 
-    json_decref(shown);
     return found;
 }

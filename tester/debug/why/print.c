@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/debug/why/fit.h"
 #include "tester/run/report/findings.h"
 #include "tester/run/report/print_replay.h"
@@ -51,9 +52,8 @@ static void print_heading(const struct evidence *evidence, FILE *to)
 static void print_findings(struct findings findings, const char *symptom,
                            FILE *to)
 {
-    char *text = findings_text(&findings, symptom, 2);
+    OWNED char *text = findings_text(&findings, symptom, 2);
     fputs(text, to);
-    free(text);
 }
 
 /* Beside a proven mistake, the rule is not worth a further row of the code's.
@@ -64,8 +64,8 @@ static void print_symptom(const struct evidence *evidence, size_t width,
     const char *rule = evidence->verdict.rule;
     const char *what = what_broke(&evidence->verdict);
     int size = (int)strcspn(what, "\n");
-    char *bare = text_of("  %s: %.*s\n", rule, size, what);
-    char *worded =
+    OWNED char *bare = text_of("  %s: %.*s\n", rule, size, what);
+    OWNED char *worded =
         text_of("  %s: %.*s\n", rule_as_broken(rule).text, size, what);
     bool costs_row = terminal_rows(worded, width) > terminal_rows(bare, width);
 
@@ -74,8 +74,6 @@ static void print_symptom(const struct evidence *evidence, size_t width,
     } else {
         fputs(worded, to);
     }
-    free(bare);
-    free(worded);
 }
 
 static void print_failure_and_mistakes(const struct evidence *evidence,
@@ -99,7 +97,7 @@ static void print_failure_and_mistakes(const struct evidence *evidence,
         mistakes.also_found[0] = '\0';
     }
 
-    char *symptom = NULL;
+    OWNED char *symptom = NULL;
     FILE *lines = text_stream(&symptom, NULL);
     print_symptom(evidence, width, lines);
 
@@ -115,7 +113,6 @@ static void print_failure_and_mistakes(const struct evidence *evidence,
     /* The failure has shown the rule already, and each row quotes code. */
     mistakes.kind = is_verbose(evidence) ? mistakes.kind : NO_MISTAKE;
     print_findings(mistakes, symptom, to);
-    free(symptom);
 }
 
 /* A shorter run lists its own faults, and a proven mistake needs none. */
@@ -281,7 +278,7 @@ static size_t print_whole_lines(const char *text, struct room room, FILE *to)
     size_t used = 0;
     while (*text != '\0') {
         size_t size = strcspn(text, "\n");
-        char *line = text_of("%.*s\n", (int)size, text);
+        OWNED char *line = text_of("%.*s\n", (int)size, text);
         size_t rows = terminal_rows(line, room.width);
 
         if (used + rows <= room.rows) {
@@ -289,7 +286,6 @@ static size_t print_whole_lines(const char *text, struct room room, FILE *to)
             used += rows;
         }
         text += size + (text[size] == '\n');
-        free(line);
     }
     return used;
 }
@@ -411,8 +407,8 @@ static void print_middle(const struct evidence *evidence, struct room room,
 void evidence_explain(const struct evidence *evidence, size_t width,
                       struct passages *to)
 {
-    char *title = text_by(print_title, evidence);
-    char *ending = text_by(print_ending, evidence);
+    OWNED char *title = text_by(print_title, evidence);
+    OWNED char *ending = text_by(print_ending, evidence);
 
     passages_open(to);
     print_failure_and_mistakes(evidence, width,
@@ -422,9 +418,6 @@ void evidence_explain(const struct evidence *evidence, size_t width,
     size_t used = terminal_rows(title, width) + terminal_rows(ending, width) +
                   terminal_rows(passages_text(to), width);
     print_middle(evidence, (struct room){less(SCREEN_ROWS, used), width}, to);
-
-    free(title);
-    free(ending);
 }
 
 /* A run that was stopped names the threads that have piled up, if any. */

@@ -2,6 +2,7 @@
  * Layer: tester/grade/class. See batch.h. */
 #include "tester/grade/class/batch.h"
 
+#include "base/owned.h"
 #include "tester/grade/candidate.h"
 #include "tester/grade/class/review.h"
 #include "tester/grade/class/summary.h"
@@ -59,7 +60,7 @@ int batch_check(struct terms *terms, const struct records *records)
 {
     const struct roster *roster = &records->roster;
     struct check check = {terms, roster};
-    json_t *results = workforce_run(&(struct workforce){
+    json_auto_t *results = workforce_run(&(struct workforce){
         roster->student_count, (size_t)terms->options.parallel, &check,
         check_one, print_one});
     size_t good = 0, unclear = 0, count = json_array_size(results);
@@ -77,7 +78,6 @@ int batch_check(struct terms *terms, const struct records *records)
         "%zu ready, %zu with errors in their code, %zu for the staff to look "
         "at\n",
         good, count - good - unclear, unclear);
-    json_decref(results);
     return unclear > 0    ? STATUS_USAGE
            : good < count ? STATUS_FAILED
                           : STATUS_PASSED;
@@ -111,7 +111,7 @@ bool batch_is_of_lab(const struct terms *terms, const struct roster *roster,
                      const char *path)
 {
     enum { SAMPLE = 16 };
-    char *lab = NULL;
+    OWNED char *lab = NULL;
     size_t step = 1 + roster->student_count / SAMPLE;
     size_t count = count_strays(terms, roster, step, &lab);
     count =
@@ -126,6 +126,5 @@ bool batch_is_of_lab(const struct terms *terms, const struct roster *roster,
                      ? "move that download to the folder of its own deadline"
                      : "name their lab with --lab");
     }
-    free(lab);
     return is;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/mentions.h"
@@ -28,9 +29,8 @@ static bool has_cell(const struct table *table, size_t row,
 {
     bool has = false;
     for (size_t k = 0; !has && k < table->columns; k++) {
-        char *cell = table_cell(table, row, k);
+        OWNED char *cell = table_cell(table, row, k);
         has = fits(cell);
-        free(cell);
     }
     return has;
 }
@@ -55,17 +55,14 @@ bool class_list_is_maximum(const struct table *table, size_t row)
         return true;
     }
     int column = row <= table->first + 1 ? table_column(table, "id") : -1;
-    char *id = table_cell(table, row, (size_t)column);
+    OWNED char *id = table_cell(table, row, (size_t)column);
     bool is = false;
     for (size_t k = 0; column >= 0 && !id[0] && k < table->columns; k++) {
         double points;
-        char *heading = table_cell(table, table->first - 1, k);
-        char *cell = table_cell(table, row, k);
+        OWNED char *heading = table_cell(table, table->first - 1, k);
+        OWNED char *cell = table_cell(table, row, k);
         is |= class_list_is_assignment(heading) && table_number(cell, &points);
-        free(cell);
-        free(heading);
     }
-    free(id);
     return is;
 }
 
@@ -126,7 +123,8 @@ static bool is_native(const struct roster *roster, const struct table *table)
 static bool match_rows(const struct roster *roster, const struct table *table,
                        struct row *rows)
 {
-    struct mention *mentions = lab_xcalloc(table->count + 1, sizeof(*mentions));
+    OWNED struct mention *mentions =
+        lab_xcalloc(table->count + 1, sizeof(*mentions));
     for (size_t i = 0; i < table->count; i++) {
         mentions[i] = (struct mention){
             i, rows[i].identity,
@@ -141,25 +139,21 @@ static bool match_rows(const struct roster *roster, const struct table *table,
             rows[i].match.person = MATCH_NOBODY;
         }
     }
-    free(mentions);
     return ok;
 }
 
 static bool have_same_id(const struct row *a, const struct row *b)
 {
-    char *x = matching_folded(first_of(a, "ids"));
-    char *y = matching_folded(first_of(b, "ids"));
-    bool same = x[0] != '\0' && strcmp(x, y) == 0;
-    free(x);
-    free(y);
-    return same;
+    OWNED char *x = matching_folded(first_of(a, "ids"));
+    OWNED char *y = matching_folded(first_of(b, "ids"));
+    return x[0] != '\0' && strcmp(x, y) == 0;
 }
 
 /* Of two rows that fit one person, the closer one is that person's. */
 static bool settle_matches(const struct roster *roster,
                            const struct table *table, struct row *rows)
 {
-    struct row **closest =
+    OWNED struct row **closest =
         lab_xcalloc(roster->people_count + 1, sizeof(void *));
     bool ok = true;
     for (size_t i = table->first; ok && i < table->count; i++) {
@@ -192,7 +186,6 @@ static bool settle_matches(const struct roster *roster,
         }
         match->person = MATCH_NOBODY;
     }
-    free(closest);
     return ok;
 }
 
@@ -241,7 +234,8 @@ static void enrol(struct roster *roster, struct row *row)
 /* A member shares the work only if the team has handed in exactly one. */
 static void share_submissions(const struct table *table, const struct row *rows)
 {
-    json_t *firsts = json_object(); /* by team: a row, or null for several */
+    json_auto_t *firsts =
+        json_object(); /* by team: a row, or null for several */
     for (size_t i = table->first; i < table->count; i++) {
         const json_t *first = json_object_get(firsts, rows[i].team);
         if (!rows[i].person || !rows[i].person->student || !rows[i].team[0]) {
@@ -263,7 +257,6 @@ static void share_submissions(const struct table *table, const struct row *rows)
                 rows[json_integer_value(first)].person->student;
         }
     }
-    json_decref(firsts);
 }
 
 /* Classroom 50 repeats a team's uploads in the rows of each member. The
@@ -273,7 +266,7 @@ static void share_repositories(const struct roster *roster,
                                const struct row *rows)
 {
     for (size_t i = table->first; i < table->count; i++) {
-        char *name = matching_repository(table, i);
+        OWNED char *name = matching_repository(table, i);
         struct student *student = roster_find(roster, name);
         if (student && rows[i].person && !rows[i].person->student) {
             rows[i].person->student = student;
@@ -283,7 +276,6 @@ static void share_repositories(const struct roster *roster,
                     owner->student == student && !owner->is_listed;
             }
         }
-        free(name);
     }
 }
 
@@ -304,7 +296,7 @@ static bool have_same_sources(const struct student *a, const struct student *b)
 static void join_copies(struct roster *roster, const struct table *table,
                         const struct row *rows)
 {
-    json_t *firsts = json_object();
+    json_auto_t *firsts = json_object();
     for (size_t i = table->first; i < table->count; i++) {
         struct student *own = rows[i].person ? rows[i].person->student : NULL;
         const json_t *first = json_object_get(firsts, rows[i].team);
@@ -321,7 +313,6 @@ static void join_copies(struct roster *roster, const struct table *table,
             roster_replace(roster, own, kept);
         }
     }
-    json_decref(firsts);
 }
 
 /* A row of the team must have turned out to be its uploader. */
@@ -365,10 +356,9 @@ static void mark_others(const struct table *table, int scores, bool *other)
 {
     int team = table_column(table, HEADINGS_OF_TEAMS);
     for (size_t k = 0; k < table->columns; k++) {
-        char *heading = table_cell(table, table->first - 1, k);
+        OWNED char *heading = table_cell(table, table->first - 1, k);
         other[k] = (int)k == team || (int)k == scores ||
                    class_list_is_assignment(heading);
-        free(heading);
     }
 }
 
@@ -380,7 +370,7 @@ bool class_list_merge(struct roster *roster, struct table *table, int scores)
         same_ids_find(roster, table, other);
     }
 
-    struct row *rows = lab_xcalloc(table->count + 1, sizeof(*rows));
+    OWNED struct row *rows = lab_xcalloc(table->count + 1, sizeof(*rows));
     for (size_t i = table->first; i < table->count; i++) {
         read_row(roster, table, other, i, &rows[i]);
     }
@@ -410,6 +400,5 @@ bool class_list_merge(struct roster *roster, struct table *table, int scores)
         json_decref(rows[i].identity);
         free(rows[i].team);
     }
-    free(rows);
     return ok;
 }

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/resubmissions.h"
 #include "tester/grade/points.h"
@@ -24,7 +25,7 @@ static bool corrects_member(const struct reading *r)
 {
     const struct roster *roster = r->tables->roster;
     const struct person *person = roster->people[r->person];
-    char *names = NULL;
+    OWNED char *names = NULL;
     size_t members = 0;
     for (size_t i = 0; person->student && i < roster->people_count; i++) {
         const struct person *other = roster->people[i];
@@ -40,7 +41,6 @@ static bool corrects_member(const struct reading *r)
                "all of %s; a column \"login\" means one person",
                r->table.path, table_line(&r->table, r->row), r->label, names);
     }
-    free(names);
     return is_member && !r->names_submission;
 }
 
@@ -49,30 +49,25 @@ static void add_row(const struct reading *r, bool is_personal,
                     json_t *correction)
 {
     const struct person *person = r->tables->roster->people[r->person];
-    char *holder = is_personal || !person->student
-                       ? text_of("%d", r->person)
-                       : text_of("/%s", person->student->name);
-    char *reason = matching_folded(member_text(correction, "reason"));
-    char *place =
+    OWNED char *holder = is_personal || !person->student
+                             ? text_of("%d", r->person)
+                             : text_of("/%s", person->student->name);
+    OWNED char *reason = matching_folded(member_text(correction, "reason"));
+    OWNED char *place =
         text_of("%s:%d", r->table.path, table_line(&r->table, r->row));
 
     json_t *row =
         json_pack("{s:o, s:O, s:o, s:s}", "correction", correction, "standing",
                   is_personal ? person->standing : reading_standing(r), "place",
                   text_json(place), "label", r->label);
-    char *target = text_of("%s\n%s", holder, member_text(correction, "part"));
-    char *subject = text_of("%s\n%s\n%s", target,
-                            member_text(correction, "accept"), reason);
+    OWNED char *target =
+        text_of("%s\n%s", holder, member_text(correction, "part"));
+    OWNED char *subject = text_of("%s\n%s\n%s", target,
+                                  member_text(correction, "accept"), reason);
     json_object_set_new(row, "holder", text_json(holder));
     json_object_set_new(row, "target", text_json(target));
     json_object_set_new(row, "subject", text_json(subject));
     json_array_append_new(r->collected, row);
-
-    free(subject);
-    free(target);
-    free(place);
-    free(reason);
-    free(holder);
 }
 
 /* Without a tag, an acceptance is about the first code that was graded. */
@@ -170,10 +165,10 @@ static bool read_amount(const struct reading *r, const char *cell,
 bool corrections_collect(struct reading *r)
 {
     const struct table *table = &r->table;
-    char *points = reading_cell(r, table_column(table, "points"));
-    char *score = reading_cell(r, table_column(table, "score"));
-    char *accept = reading_cell(r, table_column(table, "accept"));
-    char *reason = reading_cell(r, table_column(table, "reason"));
+    OWNED char *points = reading_cell(r, table_column(table, "points"));
+    OWNED char *score = reading_cell(r, table_column(table, "score"));
+    OWNED char *accept = reading_cell(r, table_column(table, "accept"));
+    OWNED char *reason = reading_cell(r, table_column(table, "reason"));
     bool is_score = !cell_is_blank(score),
          is_acceptance = !cell_is_blank(accept);
 
@@ -190,10 +185,6 @@ bool corrections_collect(struct reading *r)
         ok = read_amount(r, is_score ? score : points, is_score, reason);
     }
 
-    free(points);
-    free(score);
-    free(accept);
-    free(reason);
     return ok;
 }
 
@@ -365,27 +356,21 @@ static bool merge_file(const json_t *rows, json_t *earlier, json_t *scores)
 
 bool corrections_apply(const json_t *collected)
 {
-    json_t *earlier = json_object(), *scores = json_object();
-    bool ok = merge_file(collected, earlier, scores);
-    json_decref(scores);
-    json_decref(earlier);
-    return ok;
+    json_auto_t *earlier = json_object(), *scores = json_object();
+    return merge_file(collected, earlier, scores);
 }
 
 bool corrections_read(const struct staff_tables *tables)
 {
     const struct decision_files *files = &tables->options->grade.corrections;
-    json_t *earlier = json_object(), *scores = json_object();
+    json_auto_t *earlier = json_object(), *scores = json_object();
     bool ok = true;
 
     for (int i = 0; ok && i < files->count; i++) {
-        json_t *rows = json_array();
+        json_auto_t *rows = json_array();
         ok = read_file(tables, files->at[i], rows) &&
              merge_file(rows, earlier, scores);
-        json_decref(rows);
     }
 
-    json_decref(scores);
-    json_decref(earlier);
     return ok;
 }

@@ -50,12 +50,10 @@ static const char *const facts[] = {
 
 static json_t *inputs_of(const json_t *standing)
 {
-    json_t *shared = json_object();
+    json_auto_t *shared = json_object();
     members_copy(shared, standing, inputs);
 
-    json_t *copy = json_deep_copy(shared);
-    json_decref(shared);
-    return copy;
+    return json_deep_copy(shared);
 }
 
 static json_t *entry_of(const struct person *person)
@@ -73,11 +71,10 @@ static json_t *entry_of(const struct person *person)
         json_object_set_new(entry, "is_team", json_true());
     }
 
-    json_t *own = inputs_of(person->standing);
+    json_auto_t *own = inputs_of(person->standing);
     if (json_object_size(own) > 0) {
         json_object_set(entry, "own", own);
     }
-    json_decref(own);
     return entry;
 }
 

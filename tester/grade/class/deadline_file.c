@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -193,8 +194,8 @@ bool deadline_file_has_types(json_t *deadline)
 json_t *deadline_file_parse(struct bytes text, char error[DEADLINE_ERROR_BYTES])
 {
     json_error_t syntax;
-    json_t *top = json_loadb(text.size ? (const char *)text.data : "",
-                             text.size, JSON_REJECT_DUPLICATES, &syntax);
+    json_auto_t *top = json_loadb(text.size ? (const char *)text.data : "",
+                                  text.size, JSON_REJECT_DUPLICATES, &syntax);
     bool is_list = member_is(top, "format", "raftlab-term/1");
     json_t *list = json_object_get(top, "deadlines");
     json_t *deadline =
@@ -217,7 +218,6 @@ json_t *deadline_file_parse(struct bytes text, char error[DEADLINE_ERROR_BYTES])
 
     deadline = error[0] == '\0' ? json_incref(deadline) : NULL;
     json_object_del(deadline, "format");
-    json_decref(top);
     return deadline;
 }
 
@@ -225,7 +225,7 @@ json_t *deadline_file_read(const char *folder, const char *name,
                            const char *advice)
 {
     char error[DEADLINE_ERROR_BYTES];
-    char *path = text_of("%s/%s", folder, name);
+    OWNED char *path = text_of("%s/%s", folder, name);
     struct bytes text;
     json_t *deadline = NULL;
 
@@ -239,15 +239,12 @@ json_t *deadline_file_read(const char *folder, const char *name,
     }
 
     bytes_free(&text);
-    free(path);
     return deadline;
 }
 
 bool deadline_file_write(const char *folder, const char *name, json_t *deadline)
 {
-    json_t *top = json_copy(deadline);
+    json_auto_t *top = json_copy(deadline);
     member_set_text(top, "format", DEADLINE_FORMAT);
-    bool written = file_format(folder, name, text_write_json, top);
-    json_decref(top);
-    return written;
+    return file_format(folder, name, text_write_json, top);
 }

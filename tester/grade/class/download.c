@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/grade/class/gradescope.h"
 #include "tester/grade/class/layouts.h"
@@ -38,18 +39,14 @@ static char *path_of(const struct listing *listing, const char *entry)
 static mode_t type_of(const struct listing *listing, const char *entry)
 {
     struct stat about;
-    char *path = path_of(listing, entry);
-    mode_t type = lstat(path, &about) == 0 ? about.st_mode & S_IFMT : 0;
-    free(path);
-    return type;
+    OWNED char *path = path_of(listing, entry);
+    return lstat(path, &about) == 0 ? about.st_mode & S_IFMT : 0;
 }
 
 static bool is_litter(const char *entry)
 {
-    char *name = name_tidy(entry);
-    bool is = name_is_ignored(name);
-    free(name);
-    return is;
+    OWNED char *name = name_tidy(entry);
+    return name_is_ignored(name);
 }
 
 static const char *scratch_of(struct reading *reading)
@@ -82,11 +79,10 @@ static bool holds_other(const char *folder, const char *name,
                         struct bytes content)
 {
     struct bytes old;
-    char *path = text_of("%s/%s", folder, name);
+    OWNED char *path = text_of("%s/%s", folder, name);
     bool does = file_read(path, content.size, &old) ? !bytes_equal(old, content)
                                                     : errno == EFBIG;
     bytes_free(&old);
-    free(path);
     return does;
 }
 
@@ -97,7 +93,7 @@ static bool put_beside(const char *folder, const char *name,
     enum { NAMESAKES_MAX = 100 };
     const char *base = text_base_name(name);
     int stem = (int)(base - name) + (int)strcspn(base, ".");
-    char *own = lab_xstrdup(name);
+    OWNED char *own = lab_xstrdup(name);
     int number = 1;
     while (number <= NAMESAKES_MAX && holds_other(folder, own, content)) {
         free(own);
@@ -113,23 +109,18 @@ static bool put_beside(const char *folder, const char *name,
                "one counts as %s",
                name, own);
     }
-    bool written = number <= NAMESAKES_MAX && file_write(folder, own, content);
-    free(own);
-    return written;
+    return number <= NAMESAKES_MAX && file_write(folder, own, content);
 }
 
 /* A file that is not unpacked leaves an empty one, so that reports name it. */
 static bool put_file(void *folder, const char *name, enum packed kind,
                      struct bytes content)
 {
-    char *own = text_of("%s%s", name,
-                        kind == PACKED_LINK        ? " (a link)"
-                        : kind == PACKED_TOO_LARGE ? " (too large)"
-                                                   : "");
-    bool written =
-        upload_name_is_too_long(own) || put_beside(folder, own, content);
-    free(own);
-    return written;
+    OWNED char *own = text_of("%s%s", name,
+                              kind == PACKED_LINK        ? " (a link)"
+                              : kind == PACKED_TOO_LARGE ? " (too large)"
+                                                         : "");
+    return upload_name_is_too_long(own) || put_beside(folder, own, content);
 }
 
 static char *unpack(struct reading *reading)
@@ -165,20 +156,17 @@ static char *unpack(struct reading *reading)
 static bool parse(enum layout layout, const struct listing *listing,
                   const char *entry, struct entry_name *parsed)
 {
-    char *real = layout >= LAYOUT_GITHUB ? realpath(listing->path, NULL) : NULL;
-    char *name = name_tidy(entry);
+    OWNED char *real =
+        layout >= LAYOUT_GITHUB ? realpath(listing->path, NULL) : NULL;
+    OWNED char *name = name_tidy(entry);
     for (char *at = name; (at = strchr(at, '/')) != NULL;) {
         *at = '_'; /* it was a backslash */
     }
     bool is_folder = type_of(listing, entry) == S_IFDIR;
-    bool fits =
-        name[0] != '\0' && !is_litter(entry) &&
-        (layout == LAYOUT_MOODLE ||
-         is_folder == (layout >= LAYOUT_GRADESCOPE)) &&
-        layout_parse(layout, real ? text_base_name(real) : "", name, parsed);
-    free(name);
-    free(real);
-    return fits;
+    return name[0] != '\0' && !is_litter(entry) &&
+           (layout == LAYOUT_MOODLE ||
+            is_folder == (layout >= LAYOUT_GRADESCOPE)) &&
+           layout_parse(layout, real ? text_base_name(real) : "", name, parsed);
 }
 
 static bool may_be_submission(const struct listing *listing, const char *entry)
@@ -285,16 +273,15 @@ static struct student *add_student(struct reading *reading, const char *name,
 
 static void ignore(struct reading *reading, const char *entry)
 {
-    char *name = name_tidy(entry);
+    OWNED char *name = name_tidy(entry);
     text_add(&reading->ignored, "%s%s", reading->ignored ? ", " : "", name);
-    free(name);
 }
 
 static bool add_plain(struct reading *reading, const struct listing *listing,
                       const char *entry)
 {
-    char *name = download_plain_name(entry);
-    char *path = path_of(listing, entry);
+    OWNED char *name = download_plain_name(entry);
+    OWNED char *path = path_of(listing, entry);
     const struct student *other = student_named(reading, name);
     if (!may_be_submission(listing, entry) || name[0] == '\0') {
         ignore(reading, entry);
@@ -306,8 +293,6 @@ static bool add_plain(struct reading *reading, const struct listing *listing,
         roster_add_person(reading->roster, add_student(reading, name, path),
                           name, "");
     }
-    free(path);
-    free(name);
     return !other;
 }
 
@@ -316,14 +301,14 @@ static void read_receipt(const struct listing *listing, const char *entry,
                          struct entry_name *parsed)
 {
     struct bytes receipt;
-    char *stem = lab_xstrdup(parsed->student);
+    OWNED char *stem = lab_xstrdup(parsed->student);
     const char *attempt = strstr(entry, "_attempt_");
-    char *name = text_of("%.*s.txt", (int)(attempt - entry) + 28, entry);
-    char *path = path_of(listing, name);
+    OWNED char *name = text_of("%.*s.txt", (int)(attempt - entry) + 28, entry);
+    OWNED char *path = path_of(listing, name);
     const char *user = strrchr(stem, '_') ? strrchr(stem, '_') + 1 : stem;
     if (type_of(listing, name) == S_IFREG &&
         file_read(path, RECEIPT_BYTES_MAX, &receipt)) {
-        char *line = text_decode(receipt, NULL);
+        OWNED char *line = text_decode(receipt, NULL);
         line[strcspn(line, "\n")] = '\0';
         char *open = strrchr(line, '('), *colon = strstr(line, ": ");
         if (open && colon && colon + 2 < open && text_ends_with(open, ")")) {
@@ -333,21 +318,17 @@ static void read_receipt(const struct listing *listing, const char *entry,
                 user = stem + strlen(stem) - strlen(open + 1);
             }
         }
-        free(line);
         bytes_free(&receipt);
     }
     snprintf(parsed->id, LAYOUT_TEXT_BYTES, "%s", user);
     snprintf(parsed->student, LAYOUT_TEXT_BYTES, "%s",
              user[0] != '\0' && user[0] != '.' ? user : stem);
-    free(path);
-    free(name);
-    free(stem);
 }
 
 static bool join_file(const char *from, const char *folder, const char *name)
 {
     struct bytes content = {NULL, 0};
-    char *path = text_of("%s/%s", folder, name);
+    OWNED char *path = text_of("%s/%s", folder, name);
     bool joined = false;
     if (access(path, F_OK) != 0) {
         joined = file_duplicate(from, folder, name);
@@ -357,7 +338,6 @@ static bool join_file(const char *from, const char *folder, const char *name)
         complain("cannot read %s: %s", from, strerror(errno));
     }
     bytes_free(&content);
-    free(path);
     return joined;
 }
 
@@ -366,8 +346,8 @@ static bool join(struct reading *reading, const struct listing *listing,
                  const char *entry, const struct entry_name *parsed,
                  struct student *student)
 {
-    char *path = path_of(listing, entry);
-    char *file = text_of("%s", parsed->file[0] ? parsed->file : ".aside");
+    OWNED char *path = path_of(listing, entry);
+    OWNED char *file = text_of("%s", parsed->file[0] ? parsed->file : ".aside");
     bool is_wanted = !parsed->is_aside && upload_limit_of(file) > 0;
     bool joined = true;
     if (strcmp(file, ".") == 0 || strcmp(file, "..") == 0) {
@@ -379,8 +359,6 @@ static bool join(struct reading *reading, const struct listing *listing,
                           is_wanted ? PACKED_LINK : PACKED_SKIPPED,
                           bytes_of_text(""));
     }
-    free(file);
-    free(path);
     return joined;
 }
 
@@ -399,9 +377,10 @@ static bool add_entry(struct reading *reading, const struct listing *listing,
     if (!is_work_folder && !scratch_of(reading)) {
         return false;
     }
-    char *path = is_work_folder ? path_of(listing, entry)
-                                : text_of("%s/joined/%s", scratch_of(reading),
-                                          parsed->student);
+    OWNED char *path =
+        is_work_folder
+            ? path_of(listing, entry)
+            : text_of("%s/joined/%s", scratch_of(reading), parsed->student);
     struct student *student = student_named(reading, parsed->student);
     if (!student) {
         student = add_student(reading, parsed->student, path);
@@ -421,10 +400,8 @@ static bool add_entry(struct reading *reading, const struct listing *listing,
         student->upload = name_tidy(entry);
     }
     /* Never write into a folder of the download itself. */
-    bool ok = is_work_folder || strcmp(student->path, path) != 0 ||
-              join(reading, listing, entry, parsed, student);
-    free(path);
-    return ok;
+    return is_work_folder || strcmp(student->path, path) != 0 ||
+           join(reading, listing, entry, parsed, student);
 }
 
 /* Names sort by time, so the last one seen is the latest. */
@@ -451,8 +428,8 @@ static void find_latest_attempts(struct reading *reading,
 
 static bool add_submitters(struct roster *roster, const struct listing *listing)
 {
-    char *path = path_of(listing, GRADESCOPE_METADATA);
-    json_t *named = json_object();
+    OWNED char *path = path_of(listing, GRADESCOPE_METADATA);
+    json_auto_t *named = json_object();
     bool ok = true;
     if (type_of(listing, GRADESCOPE_METADATA) == S_IFREG) {
         ok = gradescope_read_export(roster, path);
@@ -473,8 +450,6 @@ static bool add_submitters(struct roster *roster, const struct listing *listing)
             roster_add_person(roster, student, student->name, "");
         }
     }
-    json_decref(named);
-    free(path);
     return ok;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/grade/class/layouts.h"
 #include "tester/grade/formats.h"
 #include "tester/run/intake/packing.h"
@@ -25,20 +26,17 @@ static char *folder_of(const char *out, const struct student *student,
 static bool read_own(const char *folder, const char *name,
                      struct bytes *content)
 {
-    char *path = text_of("%s/%s", folder, name);
-    bool read = file_read(path, SIZE_MAX, content);
-    free(path);
-    return read;
+    OWNED char *path = text_of("%s/%s", folder, name);
+    return file_read(path, SIZE_MAX, content);
 }
 
 /* Frees the content. */
 static void add_file(struct files *files, const char *prefix, const char *name,
                      struct bytes *content)
 {
-    char *path = text_of("%s%s", prefix, name);
+    OWNED char *path = text_of("%s%s", prefix, name);
     files_add(files, path, *content);
     bytes_free(content);
-    free(path);
 }
 
 /* Pictures and cases would make the file too large to upload. The folder's
@@ -49,7 +47,7 @@ static bool add_files(struct files *files, char *folder, const char *prefix)
     struct bytes text, report;
     bool ok = true;
     if (read_own(folder, "report.json", &report)) {
-        json_t *feedback =
+        json_auto_t *feedback =
             json_loadb((const char *)report.data, report.size, 0, NULL);
         ok = feedback != NULL;
         if (ok) {
@@ -63,7 +61,6 @@ static bool add_files(struct files *files, char *folder, const char *prefix)
                      folder);
             bytes_free(&report);
         }
-        json_decref(feedback);
     } else if (read_own(folder, "feedback.txt", &text)) {
         add_file(files, prefix, "feedback.txt", &text);
     }
@@ -85,12 +82,11 @@ static bool add_for_canvas(struct files *files, const char *out,
         bool is_zip = text_ends_with(parsed.file, ".zip");
         struct bytes content =
             is_zip ? packing_write_zip(&own) : bytes_copy(own.at[0].content);
-        char *name =
+        OWNED char *name =
             text_of("%.*sfeedback.%s",
                     (int)(strlen(student->upload) - strlen(parsed.file)),
                     student->upload, is_zip ? "zip" : "txt");
         files_add(files, name, content);
-        free(name);
         bytes_free(&content);
     }
     files_free(&own);
@@ -101,17 +97,14 @@ static bool add_for_canvas(struct files *files, const char *out,
 static bool add_for_moodle(struct files *files, const char *out,
                            const struct person *person)
 {
-    char *name = lab_xstrdup(person->name);
+    OWNED char *name = lab_xstrdup(person->name);
     for (char *at = name; (at = strpbrk(at, "_/\\")) != NULL;) {
         *at = ' ';
     }
-    char *prefix = text_of("%s_%s_assignsubmission_file_/",
-                           name + strspn(name, "."), person->id);
-    bool ok = person->id[strspn(person->id, "0123456789")] != '\0' ||
-              add_files(files, folder_of(out, person->student, person), prefix);
-    free(prefix);
-    free(name);
-    return ok;
+    OWNED char *prefix = text_of("%s_%s_assignsubmission_file_/",
+                                 name + strspn(name, "."), person->id);
+    return person->id[strspn(person->id, "0123456789")] != '\0' ||
+           add_files(files, folder_of(out, person->student, person), prefix);
 }
 
 static bool add_person(struct files *files, const char *out,
@@ -126,10 +119,8 @@ static bool add_person(struct files *files, const char *out,
         return true;
     }
 
-    char *prefix = text_of(OUT_PEOPLE "/%s/", person->feedback);
-    bool ok = add_files(files, folder_of(out, NULL, person), prefix);
-    free(prefix);
-    return ok;
+    OWNED char *prefix = text_of(OUT_PEOPLE "/%s/", person->feedback);
+    return add_files(files, folder_of(out, NULL, person), prefix);
 }
 
 static bool add_submission(struct files *files, const char *out,
@@ -143,11 +134,9 @@ static bool add_submission(struct files *files, const char *out,
         return add_for_canvas(files, out, student);
     }
 
-    char *prefix = text_of("%s/", student->name);
-    bool ok = roster->layout == LAYOUT_CANVAS ||
-              add_files(files, folder_of(out, student, NULL), prefix);
-    free(prefix);
-    return ok;
+    OWNED char *prefix = text_of("%s/", student->name);
+    return roster->layout == LAYOUT_CANVAS ||
+           add_files(files, folder_of(out, student, NULL), prefix);
 }
 
 bool feedback_zip_write(const struct roster *roster, const char *out)

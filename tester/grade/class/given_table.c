@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/relocation.h"
 #include "tester/util/files.h"
@@ -14,24 +15,21 @@
 /* NULL: the last batch in that folder had no grade book. */
 static char *export_of(const char *folder)
 {
-    json_t *command = out_folder_command(folder);
+    json_auto_t *command = out_folder_command(folder);
     const char *recorded = out_folder_option(command, "--gradebook");
-    char *path = recorded ? relocation_find(command, folder, recorded) : NULL;
-    json_decref(command);
-    return path;
+    return recorded ? relocation_find(command, folder, recorded) : NULL;
 }
 
 char *given_table_path(const char *path)
 {
     const char *name = text_base_name(path);
-    char *folder = text_of("%.*s.", (int)(name - path), path);
+    OWNED char *folder = text_of("%.*s.", (int)(name - path), path);
 
     /* An interrupted batch has removed its old file, and written no new one. */
     bool is_output = strcmp(name, OUT_BOOK) == 0 &&
                      (access(path, F_OK) != 0 || out_folder_wrote_book(folder));
     char *export = is_output ? export_of(folder) : NULL;
 
-    free(folder);
     return export ? export : lab_xstrdup(path);
 }
 
@@ -61,11 +59,9 @@ struct table_file given_table_file(const struct options *options,
 bool given_table_read(struct table *table, const struct options *options,
                       const char *path, const char *headings)
 {
-    char *meant = given_table_path(path);
+    OWNED char *meant = given_table_path(path);
     struct table_file file = given_table_file(options, path);
     file.path = meant;
 
-    bool read = table_read(table, file, headings);
-    free(meant);
-    return read;
+    return table_read(table, file, headings);
 }

@@ -6,6 +6,7 @@
 #include <stdcountof.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/class_list.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/same_ids.h"
@@ -27,10 +28,8 @@ struct columns {
 static bool has_heading(const struct table *table, size_t column,
                         const char *pattern)
 {
-    char *heading = table_cell(table, table->first - 1, column);
-    bool has = fnmatch(pattern, heading, 0) == 0;
-    free(heading);
-    return has;
+    OWNED char *heading = table_cell(table, table->first - 1, column);
+    return fnmatch(pattern, heading, 0) == 0;
 }
 
 /* Canvas finds these by their places, and rejects a file without "Section"
@@ -77,7 +76,7 @@ static struct columns other_columns(const struct gradebook *book)
     struct columns columns = {NULL, 0};
 
     for (size_t k = 0; k < table->columns; k++) {
-        char *first = table_cell(table, table->first, k);
+        OWNED char *first = table_cell(table, table->first, k);
         if (k == book->column || same_ids_kind(table, k) ||
             table_column_is(table, k,
                             HEADINGS_OF_PEOPLE
@@ -87,7 +86,6 @@ static struct columns other_columns(const struct gradebook *book)
             *APPEND_TO(columns.at, columns.count) =
                 (struct column){(int)k, NULL};
         }
-        free(first);
     }
     return columns;
 }

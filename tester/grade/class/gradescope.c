@@ -7,6 +7,7 @@
 #include <yaml.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/matching.h"
@@ -211,14 +212,13 @@ static bool is_late_now(const struct staff_tables *tables,
                         const json_t *standing)
 {
     const struct rubric *rubric = tables->rubric;
-    struct lateness *late = lab_xcalloc(rubric->count + 1, sizeof(*late));
+    OWNED struct lateness *late = lab_xcalloc(rubric->count + 1, sizeof(*late));
     lateness_of_items(standing, rubric, late);
 
     bool is = false;
     for (size_t i = 0; i < rubric->count; i++) {
         is |= is_due_now(tables, &rubric->items[i]) && late[i].days > 0;
     }
-    free(late);
     return is;
 }
 
@@ -229,7 +229,7 @@ void gradescope_remark_on_late_work(const struct staff_tables *tables)
         return;
     }
 
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     for (size_t i = 0; i < roster->student_count; i++) {
         if (is_late_now(tables, roster->students[i]->standing)) {
             json_array_append_new(names, text_json(roster->students[i]->name));
@@ -245,7 +245,6 @@ void gradescope_remark_on_late_work(const struct staff_tables *tables)
             tables->options->term.deadline ? "give it a row in decisions.csv"
                                            : "use --extensions");
     }
-    json_decref(names);
 }
 
 /* ---- One submission -----------------------------------------------------*/
@@ -262,13 +261,14 @@ bool gradescope_read_submission(json_t *standing, const char *part,
     enum { MIB_MAX = 64 }; /* it has the results of all earlier attempts */
     char error[1024];
     time_t submitted, due, own, extension = 0;
-    char *text = text_file_read(path, "Gradescope's metadata", MIB_MAX << 20,
-                                NULL, error, sizeof(error));
+    OWNED char *text =
+        text_file_read(path, "Gradescope's metadata", MIB_MAX << 20, NULL,
+                       error, sizeof(error));
     if (!text) {
         complain("%s", error);
         return false;
     }
-    json_t *metadata = json_loads(text, JSON_ALLOW_NUL, NULL);
+    json_auto_t *metadata = json_loads(text, JSON_ALLOW_NUL, NULL);
     const json_t *users = json_object_get(metadata, "users");
     bool read = timestamp_read(member_text(metadata, "created_at"), &submitted);
     for (size_t i = 0; i < json_array_size(users); i++) {
@@ -287,7 +287,5 @@ bool gradescope_read_submission(json_t *standing, const char *part,
             "in \"created_at\"",
             path);
     }
-    json_decref(metadata);
-    free(text);
     return read;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/feedback_zip.h"
 #include "tester/grade/status.h"
 #include "tester/util/text.h"
@@ -28,7 +29,7 @@ void html_bar(size_t count, const json_t *class, FILE *to)
 void html_address(const json_t *row, const char *file, FILE *to)
 {
     const char *own = member_text(row, "feedback");
-    char *path =
+    OWNED char *path =
         own[0] && strcmp(file, HTML_FEEDBACK) == 0
             ? text_of(OUT_PEOPLE "/%s/feedback.txt", own)
             : text_of("reports/%s/%s", member_text(row, "submission"), file);
@@ -37,7 +38,6 @@ void html_address(const json_t *row, const char *file, FILE *to)
         fprintf(to, isalnum(byte) || strchr("/.", byte) ? "%c" : "%%%02X",
                 byte);
     }
-    free(path);
 }
 
 void html_link(const json_t *row, const char *file, const char *text, FILE *to)

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/matching.h"
 #include "tester/util/text.h"
 
@@ -17,7 +18,7 @@ json_t *ids_new(void)
 
 static void add_once(json_t *list, const char *text)
 {
-    json_t *string = text_json(text);
+    json_auto_t *string = text_json(text);
     bool is_new = true;
     for (size_t i = 0; i < json_array_size(list); i++) {
         is_new &= !json_equal(json_array_get(list, i), string);
@@ -26,7 +27,6 @@ static void add_once(json_t *list, const char *text)
     if (is_new) {
         json_array_append(list, string);
     }
-    json_decref(string);
 }
 
 void ids_add_name(json_t *known, const char *name)
@@ -38,14 +38,13 @@ void ids_add_name(json_t *known, const char *name)
 
 void ids_add(json_t *known, enum id_kind kind, const char *id)
 {
-    char *key = matching_id_key(id);
+    OWNED char *key = matching_id_key(id);
     if (key[0] != '\0' && strcmp(key, "-") != 0) {
         const char *word = id_words[strchr(key, '@') ? ID_EMAIL : kind];
         json_t *ids = json_object_get(known, "ids");
         json_object_update_missing_new(ids, json_pack("{s:[]}", word));
         add_once(json_object_get(ids, word), key);
     }
-    free(key);
 }
 
 /* The headings are among HEADINGS_OF_IDS. */
@@ -58,12 +57,11 @@ static enum id_kind kind_under(const char *heading)
         [ID_GITHUB] = " githubusername ",
     };
 
-    char *word = text_of(" %s ", heading);
+    OWNED char *word = text_of(" %s ", heading);
     enum id_kind kind = 0;
     while (kind < ID_OTHER && !strstr(headings[kind], word)) {
         kind++;
     }
-    free(word);
     return kind;
 }
 

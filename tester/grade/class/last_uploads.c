@@ -3,6 +3,7 @@
  * without their hashes, and earlier ones not at all, so the reports fill in. */
 #include "tester/grade/class/last_uploads.h"
 
+#include "base/owned.h"
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/standing.h"
 #include "tester/util/files.h"
@@ -11,10 +12,8 @@
 
 static json_t *report_of(const char *folder, const char *name)
 {
-    char *path = text_of("%s/reports/%s/report.json", folder, name);
-    json_t *report = file_json(path);
-    free(path);
-    return report;
+    OWNED char *path = text_of("%s/reports/%s/report.json", folder, name);
+    return file_json(path);
 }
 
 /* `row` is a report, or its row for that part. */
@@ -48,11 +47,10 @@ static json_t *deadline_of_reports(const char *folder, const char *zone)
     struct listing reports = listing_of(text_of("%s/reports", folder));
     for (int i = 0; i < reports.count; i++) {
         const char *name = reports.entries[i]->d_name;
-        json_t *report = report_of(folder, name);
+        json_auto_t *report = report_of(folder, name);
         if (report) {
             json_object_set_new(uploads, name, upload_of_report(report));
         }
-        json_decref(report);
     }
     listing_free(&reports);
 
@@ -76,10 +74,9 @@ json_t *last_uploads_read(const char *folder, const struct terms *terms)
     json_object_foreach(uploads, name, upload)
     {
         if (!json_object_get(upload, "content")) {
-            json_t *report = report_of(folder, name);
+            json_auto_t *report = report_of(folder, name);
             members_copy(upload, report,
                          (const char *[]){"sources_hash", NULL});
-            json_decref(report);
         }
     }
     return deadline;

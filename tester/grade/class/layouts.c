@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/util/text.h"
 
 #define DIGITS "0123456789"
@@ -147,11 +148,9 @@ static bool parse_classroom50(const char *folder, const char *entry,
     if (fnmatch(dated, folder, 0) != 0) {
         return false;
     }
-    char *same =
+    OWNED char *same =
         text_of("%.*s-submissions", (int)strlen(folder) - TAIL, folder);
-    bool fits = parse_github(same, entry, parsed);
-    free(same);
-    return fits;
+    return parse_github(same, entry, parsed);
 }
 
 bool layout_parse(enum layout layout, const char *folder, const char *entry,

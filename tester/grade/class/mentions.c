@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/class/same_ids.h"
 #include "tester/grade/remarks.h"
 #include "tester/util/text.h"
@@ -21,8 +22,8 @@ static enum evidence evidence_of(const struct roster *roster,
     for (size_t i = 0; mention->match.person >= 0 && evidence != AGREES &&
                        (cell = member_at(mention->identity, "ids", i));
          i++) {
-        char *key = matching_id_key(json_string_value(cell));
-        char *kind = matching_kind_key(
+        OWNED char *key = matching_id_key(json_string_value(cell));
+        OWNED char *kind = matching_kind_key(
             json_string_value(member_at(mention->identity, "kinds", i)),
             json_string_value(cell));
         const json_t *known =
@@ -31,8 +32,6 @@ static enum evidence evidence_of(const struct roster *roster,
             evidence = json_object_get(known, key) ? AGREES : DIFFERS;
             *id = i;
         }
-        free(kind);
-        free(key);
     }
     return evidence;
 }
@@ -87,7 +86,8 @@ static struct match match_by_ids(const struct roster *roster,
 static bool match_all(const struct roster *roster, const struct table *table,
                       struct mention *mentions, size_t count)
 {
-    bool *is_confirmed = lab_xcalloc(roster->people_count + 1, sizeof(bool));
+    OWNED bool *is_confirmed =
+        lab_xcalloc(roster->people_count + 1, sizeof(bool));
     size_t counts[DIFFERS + 1] = {0}, id = 0;
     bool ok = true;
     for (struct mention *at = mentions; ok && at < mentions + count; at++) {
@@ -123,14 +123,14 @@ static bool match_all(const struct roster *roster, const struct table *table,
                             : (struct match){.person = MATCH_NOBODY};
         }
     }
-    free(is_confirmed);
     return ok;
 }
 
 bool mentions_match(const struct roster *roster, const struct table *table,
                     struct mention *mentions, size_t count)
 {
-    struct mention *translated = lab_xcalloc(count + 1, sizeof(*translated));
+    OWNED struct mention *translated =
+        lab_xcalloc(count + 1, sizeof(*translated));
     for (size_t i = 0; i < count; i++) {
         translated[i].row = mentions[i].row;
         translated[i].identity =
@@ -142,6 +142,5 @@ bool mentions_match(const struct roster *roster, const struct table *table,
         mentions[i].match = translated[i].match;
         json_decref(translated[i].identity);
     }
-    free(translated);
     return ok;
 }

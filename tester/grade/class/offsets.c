@@ -63,7 +63,7 @@ void offsets_remark(const struct terms *terms)
     }
 
     struct course course = {.folder = NULL};
-    json_t *deadlines = json_object();
+    json_auto_t *deadlines = json_object();
     const char *folder = terms->options.grade.course;
     if (folder && course_open(&course, folder)) {
         collect(course.labs, deadlines);
@@ -74,6 +74,5 @@ void offsets_remark(const struct terms *terms)
          at = json_object_iter_next(deadlines, at)) {
         check(terms, json_object_iter_key(at));
     }
-    json_decref(deadlines);
     course_free(&course);
 }

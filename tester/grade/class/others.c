@@ -28,11 +28,10 @@ void others_add_row(struct roster *others, const json_t *identity)
         return;
     }
 
-    json_t *known = ids_new();
+    json_auto_t *known = ids_new();
     ids_add_row(known, identity);
     ids_add_name(known, member_text(identity, "label"));
     add_person(others, known);
-    json_decref(known);
 }
 
 int others_enrol(const struct roster *others, const json_t *identity,

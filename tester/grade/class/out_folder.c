@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/relocation.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/remarks.h"
@@ -40,13 +41,10 @@ static const struct output {
 static bool is_in_out(const char *out, const char *name, const char *path)
 {
     struct stat own, other;
-    char *inside = text_of("%s/%s", out, name);
-    bool is =
-        stat(inside, &own) == 0 &&
-        (!path || (stat(path, &other) == 0 && own.st_dev == other.st_dev &&
-                   own.st_ino == other.st_ino));
-    free(inside);
-    return is;
+    OWNED char *inside = text_of("%s/%s", out, name);
+    return stat(inside, &own) == 0 &&
+           (!path || (stat(path, &other) == 0 && own.st_dev == other.st_dev &&
+                      own.st_ino == other.st_ino));
 }
 
 /* Versions 0.1 and 0.2 show by a report, or by the copy of their program. */
@@ -55,19 +53,17 @@ static bool is_of_old_release(const char *out)
     static const char *const traces[] = {"programs/*/raftlab",
                                          "reports/*/student/feedback.txt",
                                          "reports/*/student/report.json"};
-    char *escaped = lab_xstrdup("");
+    OWNED char *escaped = lab_xstrdup("");
     bool is = false;
     for (const char *at = out; *at != '\0'; at++) {
         text_add(&escaped, "%s%c", strchr("*?[\\", *at) ? "\\" : "", *at);
     }
     for (size_t i = 0; !is && i < countof(traces); i++) {
         glob_t found;
-        char *pattern = text_of("%s/%s", escaped, traces[i]);
+        OWNED char *pattern = text_of("%s/%s", escaped, traces[i]);
         is = glob(pattern, GLOB_NOSORT, NULL, &found) == 0;
         globfree(&found);
-        free(pattern);
     }
-    free(escaped);
     return is;
 }
 
@@ -75,7 +71,7 @@ static bool is_of_old_release(const char *out)
 static bool has_foreign_grades(const char *out)
 {
     struct bytes text;
-    char *path = text_of("%s/grades.csv", out);
+    OWNED char *path = text_of("%s/grades.csv", out);
     bool has = file_read(path, SIZE_MAX, &text);
     if (has) {
         /* A spreadsheet may have saved it with other separators or quotes. */
@@ -85,28 +81,24 @@ static bool has_foreign_grades(const char *out)
                       headings, 0) != 0;
     }
     bytes_free(&text);
-    free(path);
     return has;
 }
 
 static json_t *read_claim(const char *out)
 {
-    char *path = text_of("%s/" CLAIM, out);
-    json_t *claim = file_json(path);
-    free(path);
-    return claim;
+    OWNED char *path = text_of("%s/" CLAIM, out);
+    return file_json(path);
 }
 
 /* It is empty if there is no book. */
 static struct digest hash_of_book(const char *out)
 {
     struct bytes content;
-    char *path = text_of("%s/" OUT_BOOK, out);
+    OWNED char *path = text_of("%s/" OUT_BOOK, out);
     struct digest hash = file_read(path, SIZE_MAX, &content)
                              ? digest_of(content)
                              : (struct digest){""};
     bytes_free(&content);
-    free(path);
     return hash;
 }
 
@@ -118,10 +110,8 @@ static bool names_book(const json_t *claim, const char *out)
 
 bool out_folder_wrote_book(const char *out)
 {
-    json_t *claim = read_claim(out);
-    bool did = names_book(claim, out);
-    json_decref(claim);
-    return did;
+    json_auto_t *claim = read_claim(out);
+    return names_book(claim, out);
 }
 
 static json_t *claimed_names(const char *out)
@@ -152,11 +142,9 @@ static json_t *claimed_names(const char *out)
 
 bool out_folder_has_corrections(const char *out)
 {
-    json_t *claimed = claimed_names(out);
-    bool has = member_flag(claimed, OUT_CORRECTIONS) &&
-               is_in_out(out, OUT_CORRECTIONS, NULL);
-    json_decref(claimed);
-    return has;
+    json_auto_t *claimed = claimed_names(out);
+    return member_flag(claimed, OUT_CORRECTIONS) &&
+           is_in_out(out, OUT_CORRECTIONS, NULL);
 }
 
 /* The batch keeps the content of these two files before it replaces them. */
@@ -256,7 +244,7 @@ static void remark_on_omitted_extensions(const struct options *options)
 
     for (size_t i = 0; (pair = member_at(command, "options", i)); i++) {
         const char *value = out_folder_value(pair, "--extensions");
-        char *path = value ? relocation_find(command, out, value) : NULL;
+        OWNED char *path = value ? relocation_find(command, out, value) : NULL;
         bool is_omitted = path != NULL;
         for (int k = 0; is_omitted && k < given->count; k++) {
             is_omitted = !file_is_same(path, given->at[k]);
@@ -265,7 +253,6 @@ static void remark_on_omitted_extensions(const struct options *options)
         if (is_omitted) {
             remark_on_omission(out, "--extensions", value);
         }
-        free(path);
     }
     json_decref(command);
 }
@@ -303,10 +290,10 @@ static bool forgets_no_course(const struct options *options, json_t *before)
 bool out_folder_is_usable(const struct options *options)
 {
     const char *out = options->grade.out;
-    json_t *claimed = claimed_names(out);
+    json_auto_t *claimed = claimed_names(out);
     /* In a folder that no batch has used, even the book's name is a sign. */
     bool is_new = !member_flag(claimed, "reports");
-    char *foreign = NULL;
+    OWNED char *foreign = NULL;
     for (const struct output *at = outputs; at->name; at++) {
         if ((is_new || will_write(options, at->name)) &&
             !member_flag(claimed, at->name) && is_in_out(out, at->name, NULL) &&
@@ -322,11 +309,8 @@ bool out_folder_is_usable(const struct options *options)
                        "is a new export"
                      : "name another folder");
     }
-    bool usable = !foreign && inputs_survive(options) &&
-                  forgets_no_course(options, claimed);
-    free(foreign);
-    json_decref(claimed);
-    return usable;
+    return !foreign && inputs_survive(options) &&
+           forgets_no_course(options, claimed);
 }
 
 static bool holds_export(const struct options *options)
@@ -339,7 +323,7 @@ static bool holds_export(const struct options *options)
 static bool copy_book(const char *out, const char *name, const char *stem)
 {
     struct bytes content;
-    char *path = text_of("%s/" OUT_BOOK, out);
+    OWNED char *path = text_of("%s/" OUT_BOOK, out);
     bool ok = file_read(path, SIZE_MAX, &content);
     if (!ok) {
         complain("cannot copy %s: %s", path, strerror(errno));
@@ -351,7 +335,6 @@ static bool copy_book(const char *out, const char *name, const char *stem)
     }
 
     bytes_free(&content);
-    free(path);
     return ok;
 }
 
@@ -367,7 +350,7 @@ bool out_folder_claim(const struct options *options, json_t *command,
                       json_t *results)
 {
     const char *out = options->grade.out;
-    json_t *before = claimed_names(out), *now = given_options(options);
+    json_auto_t *before = claimed_names(out), *now = given_options(options);
     bool written = true;
     if (holds_export(options)) {
         written = copy_book(out, OUT_EXPORT, "gradebook-export");
@@ -395,36 +378,28 @@ bool out_folder_claim(const struct options *options, json_t *command,
             folder_clear(out, at->name);
         }
     }
-    json_decref(now);
-    json_decref(before);
     return written;
 }
 
 /* The value is borrowed. */
 static bool amend_claim(const char *out, const char *member, json_t *value)
 {
-    json_t *claim = read_claim(out);
+    json_auto_t *claim = read_claim(out);
     if (!json_is_object(claim)) {
         complain("%s/" CLAIM " was removed or damaged during the batch; give "
                  "the whole command again",
                  out);
-        json_decref(claim);
         return false;
     }
 
     json_object_set(claim, member, value);
-    bool written = file_format(out, CLAIM, text_write_json, claim);
-    json_decref(claim);
-    return written;
+    return file_format(out, CLAIM, text_write_json, claim);
 }
 
 bool out_folder_write_book(const char *out, struct bytes content)
 {
-    json_t *book = json_pack("{s:s}", "hash", digest_of(content).hex);
-    bool written =
-        amend_claim(out, "book", book) && file_write(out, OUT_BOOK, content);
-    json_decref(book);
-    return written;
+    json_auto_t *book = json_pack("{s:s}", "hash", digest_of(content).hex);
+    return amend_claim(out, "book", book) && file_write(out, OUT_BOOK, content);
 }
 
 bool out_folder_finish(const char *out, json_t *results)
@@ -434,10 +409,8 @@ bool out_folder_finish(const char *out, json_t *results)
 
 json_t *out_folder_results(const char *out)
 {
-    json_t *claim = read_claim(out);
-    json_t *results = json_incref(json_object_get(claim, "finished"));
-    json_decref(claim);
-    return results;
+    json_auto_t *claim = read_claim(out);
+    return json_incref(json_object_get(claim, "finished"));
 }
 
 json_t *out_folder_command(const char *out)

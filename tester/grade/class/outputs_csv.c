@@ -56,7 +56,7 @@ const json_t *outputs_rows(const json_t *class)
 void outputs_csv(const json_t *class, FILE *to)
 {
     const json_t *report, *part;
-    json_t *remarks = remarks_by_submission(class);
+    json_auto_t *remarks = remarks_by_submission(class);
     fputs("submission,status,score,max_score,", to);
     for (size_t k = 0; (part = member_at(class, "parts", k)) != NULL; k++) {
         outputs_field(member_text(part, "name"), ",", to);
@@ -94,5 +94,4 @@ void outputs_csv(const json_t *class, FILE *to)
         outputs_field(member_text(remarks, member_text(report, "submission")),
                       "\r\n", to);
     }
-    json_decref(remarks);
 }

@@ -180,7 +180,7 @@ static void write_test(const json_t *class, const char *name, FILE *to)
     const json_t *row;
     const char *usual = "";
     size_t failed = 0;
-    json_t *counts = json_object();
+    json_auto_t *counts = json_object();
     for (size_t i = 0; (row = member_at(class, "submissions", i)) != NULL;
          i++) {
         const char *rule = member_text(json_object_get(row, "failed"), name);
@@ -197,7 +197,6 @@ static void write_test(const json_t *class, const char *name, FILE *to)
         html_bar(failed, class, to);
         html_cell(usual, to);
     }
-    json_decref(counts);
 }
 
 static void write_tests(const json_t *class, bool with_hidden, FILE *to)

@@ -179,10 +179,9 @@ enum { BY_NAME = ID_KINDS, BY_SUBMISSION, BY_LOOSE_NAME, KEY_KINDS };
 static void add_keys_of_texts(json_t *keys, const json_t *texts, bool loose)
 {
     for (size_t i = 0; i < json_array_size(texts); i++) {
-        json_t *own = matching_name_keys(
+        json_auto_t *own = matching_name_keys(
             json_string_value(json_array_get(texts, i)), loose);
         json_array_extend(keys, own);
-        json_decref(own);
     }
 }
 
@@ -215,7 +214,7 @@ static json_t *index_by(const struct people *people, unsigned kind)
 {
     json_t *index = json_object();
     for (size_t i = 0; i < people->count; i++) {
-        json_t *keys = keys_of(&people->entries[i], kind);
+        json_auto_t *keys = keys_of(&people->entries[i], kind);
         for (size_t k = 0; k < json_array_size(keys); k++) {
             const char *key = json_string_value(json_array_get(keys, k));
             json_t *list = json_object_get(index, key);
@@ -228,7 +227,6 @@ static json_t *index_by(const struct people *people, unsigned kind)
                 json_array_append_new(list, json_integer((json_int_t)i));
             }
         }
-        json_decref(keys);
     }
     return index;
 }
@@ -259,7 +257,7 @@ static json_t *without_shared(const struct people *people, const json_t *list)
 
 static void count_agreement(struct people *people, const json_t *of_one_name)
 {
-    json_t *list = without_shared(people, of_one_name);
+    json_auto_t *list = without_shared(people, of_one_name);
     for (size_t i = 0; i < json_array_size(list); i++) {
         for (size_t k = 0; k < i; k++) {
             const struct entry *a = &people->entries[entry_in(list, i)];
@@ -273,16 +271,12 @@ static void count_agreement(struct people *people, const json_t *of_one_name)
             }
         }
     }
-    json_decref(list);
 }
 
 static bool have_one_name(const struct entry *a, const struct entry *b)
 {
-    json_t *x = keys_of(a, BY_NAME), *y = keys_of(b, BY_NAME);
-    bool have = overlap(x, y);
-    json_decref(y);
-    json_decref(x);
-    return have;
+    json_auto_t *x = keys_of(a, BY_NAME), *y = keys_of(b, BY_NAME);
+    return overlap(x, y);
 }
 
 /* An id outranks a name. But it may have been given to somebody else, if a more
@@ -311,13 +305,12 @@ static void join_by_id(struct people *people, enum id_kind kind, size_t a,
 static void join_all_by_id(struct people *people, enum id_kind kind,
                            const json_t *with_one_id)
 {
-    json_t *list = without_shared(people, with_one_id);
+    json_auto_t *list = without_shared(people, with_one_id);
     for (size_t i = 1; i < json_array_size(list); i++) {
         for (size_t k = i; k-- > 0;) {
             join_by_id(people, kind, entry_in(list, k), entry_in(list, i));
         }
     }
-    json_decref(list);
 }
 
 /* Could a third person with this name be one of the two, but not both? */
@@ -373,7 +366,7 @@ static void join_all_by_name(struct people *people, unsigned kind,
 static void add_entries(struct people *people, size_t deadline)
 {
     const json_t *json, *listing = json_array_get(people->deadlines, deadline);
-    json_t *seen = json_object();
+    json_auto_t *seen = json_object();
     people->first[deadline] = people->count;
 
     for (size_t i = 0; (json = member_at(listing, "people", i)); i++) {
@@ -387,7 +380,6 @@ static void add_entries(struct people *people, size_t deadline)
             submission[0] != '\0' && !json_object_get(seen, submission)};
         json_object_set_new(seen, submission, json_true());
     }
-    json_decref(seen);
 }
 
 struct people *people_join(const json_t *deadlines)
@@ -421,7 +413,7 @@ struct people *people_join(const json_t *deadlines)
     }
 
     for (unsigned kind = 0; kind < KEY_KINDS; kind++) {
-        json_t *index =
+        json_auto_t *index =
             kind == BY_NAME ? json_incref(names) : index_by(people, kind);
         json_object_foreach(index, key, list)
         {
@@ -431,7 +423,6 @@ struct people *people_join(const json_t *deadlines)
                 join_all_by_name(people, kind, list);
             }
         }
-        json_decref(index);
     }
     json_decref(names);
     return people;

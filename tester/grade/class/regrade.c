@@ -8,6 +8,7 @@
 
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/candidate.h"
 #include "tester/grade/class/members.h"
 #include "tester/grade/class/summary.h"
@@ -103,7 +104,7 @@ static struct hash inputs_of(const struct regrading *task, const char *folder)
     const struct terms *terms = task->terms;
     char *report = text_of("%s/" GRADE_REPORT, folder);
     char *feedback = text_of("%s/" GRADE_FEEDBACK_JSON, folder);
-    json_t *inputs = json_pack(
+    json_auto_t *inputs = json_pack(
         "[s, s, s, s, s, s, s, i, O]", hash_file_or_empty(report).text,
         hash_file_or_empty(feedback).text,
         member_text(task->student->facts, "content"), terms->hash.hex,
@@ -121,9 +122,7 @@ static struct hash inputs_of(const struct regrading *task, const char *folder)
         }
     }
 
-    struct hash hash = hash_json(inputs);
-    json_decref(inputs);
-    return hash;
+    return hash_json(inputs);
 }
 
 static char *folder_of(const char *out, const struct student *student)
@@ -136,14 +135,12 @@ static json_t *keep_summary(const struct regrading *task, const char *folder,
                             json_t *summary)
 {
     if (summary && !task->is_preview) {
-        json_t *kept =
+        json_auto_t *kept =
             json_pack("{s:s, s:o}", "inputs", inputs_of(task, folder).text,
                       "summary", json_copy(summary));
         terms_seal(task->terms, kept);
-        char *text = json_dumps(kept, JSON_COMPACT);
+        OWNED char *text = json_dumps(kept, JSON_COMPACT);
         file_write(folder, SUMMARY_FILE, bytes_of_text(text));
-        free(text);
-        json_decref(kept);
     }
     return summary;
 }
@@ -151,8 +148,8 @@ static json_t *keep_summary(const struct regrading *task, const char *folder,
 json_t *regrade_recall(const struct regrading *task)
 {
     const struct terms *terms = task->terms;
-    char *folder = folder_of(terms->options.grade.out, task->student);
-    char *path = text_of("%s/" SUMMARY_FILE, folder);
+    OWNED char *folder = folder_of(terms->options.grade.out, task->student);
+    OWNED char *path = text_of("%s/" SUMMARY_FILE, folder);
     json_t *kept = file_json(path), *summary = json_object_get(kept, "summary");
 
     /* In a batch, a submission without a score gets another try. */
@@ -166,8 +163,6 @@ json_t *regrade_recall(const struct regrading *task)
     json_object_del(summary, "again");
 
     json_decref(kept);
-    free(path);
-    free(folder);
     return summary;
 }
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/util/text.h"
 
 const char *relocation_below(const char *path, const char *folder)
@@ -73,8 +74,7 @@ char *relocation_find(const json_t *command, const char *folder,
 
 char *relocation_label(const char *real)
 {
-    char *here = getcwd(NULL, 0);
+    OWNED char *here = getcwd(NULL, 0);
     const char *rest = here ? relocation_below(real, here) : NULL;
-    free(here);
     return lab_xstrdup(rest && rest[0] ? rest + 1 : real);
 }

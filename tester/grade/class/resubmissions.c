@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/deadline.h"
 #include "tester/grade/class/people.h"
 #include "tester/grade/class/upload_tree.h"
@@ -38,11 +39,10 @@ bool tag_fits(const char *tag, const struct student *student)
 void tag_set(struct student *student, const char *hash)
 {
     enum { DIGITS = 8 };
-    char *text = text_of("%s/%s", student->name, hash);
+    OWNED char *text = text_of("%s/%s", student->name, hash);
     struct digest tag = digest_of(bytes_of_text(text));
     tag.hex[DIGITS] = '\0';
     member_set_text(student->facts, "tag", tag.hex);
-    free(text);
 }
 
 /* ---- Which upload is which ------------------------------------------------*/
@@ -67,7 +67,7 @@ static void find_earlier(struct resubmissions *found)
     const struct roster *roster = found->tables->roster;
     json_t *now = json_object();
     deadline_set_class(now, roster);
-    json_t *both = json_pack("[O, o]", found->last, now);
+    json_auto_t *both = json_pack("[O, o]", found->last, now);
     struct people *people = people_join(both);
 
     for (size_t i = 0; i < roster->people_count; i++) {
@@ -83,7 +83,6 @@ static void find_earlier(struct resubmissions *found)
     }
 
     people_free(people);
-    json_decref(both);
 }
 
 /* A new report in PDF, or a new archive of the same files, is no other code. */
@@ -115,11 +114,10 @@ static bool has_code_of(const struct resubmissions *found,
 
 void resubmissions_describe(struct student *student)
 {
-    char *file = upload_tree_file(student->path);
+    OWNED char *file = upload_tree_file(student->path);
     member_set_text(student->facts, "file", file);
     member_set_text(student->facts, "content",
                     upload_tree_hash(student->path).text);
-    free(file);
 }
 
 static void identify(const struct resubmissions *found, struct student *student)
@@ -293,11 +291,10 @@ static void add_row(char **rows, const char *name, const char *cell,
 static void add_confirmation(char **rows, const struct student *student,
                              time_t when)
 {
-    char *cell =
+    OWNED char *cell =
         text_of("%s" TAG_FOR,
                 when == STANDING_ON_TIME ? "on time" : timestamp_text(when));
     add_row(rows, student->name, cell, student->facts);
-    free(cell);
 }
 
 static void print_rows(char *rows)

@@ -3,6 +3,7 @@
 #include "tester/grade/class/results.h"
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/earlier.h"
@@ -39,7 +40,7 @@ static void add_reports(json_t *results, const char *out, bool are_removed)
     for (int i = 0; i < folder.count; i++) {
         const char *name = folder.entries[i]->d_name;
         char *path = text_of("%s/%s/report.json", folder.path, name);
-        json_t *report = file_json(path);
+        json_auto_t *report = file_json(path);
         free(path);
 
         if (!are_removed && json_object_get(report, "tests") &&
@@ -51,14 +52,12 @@ static void add_reports(json_t *results, const char *out, bool are_removed)
             report = earlier_find_report(out, name, was_graded, NULL, NULL);
         }
         if (report) {
-            char *key = text_as_utf8(name);
+            OWNED char *key = text_as_utf8(name);
             json_object_set_new(json_object_get(results, "submissions"), key,
                                 json_pack("{s:O*, s:b}", "score",
                                           json_object_get(report, "score"),
                                           "removed", are_removed));
-            free(key);
         }
-        json_decref(report);
     }
     listing_free(&folder);
 }
@@ -137,15 +136,13 @@ static void remark_on_change(const struct results *results, const json_t *row,
 {
     const json_t *is = json_object_get(row, "score");
     if (scores_differ(was, is)) {
-        char *from = text_of_score(was), *to = text_of_score(is);
+        OWNED char *from = text_of_score(was), *to = text_of_score(is);
         remark(REMARK_CHANGED, member_text(row, "submission"),
                "the score of %s has changed from %s to %s%s%s", whose, from, to,
                ending,
                !is && results->has_book
                    ? "; an import removes no score, so clear it on the platform"
                    : "");
-        free(to);
-        free(from);
     }
 }
 
@@ -165,10 +162,9 @@ void results_add_submission(struct results *results, const json_t *row)
     json_t *was = json_object_get(last, "score");
 
     if (last) {
-        char *ending =
+        OWNED char *ending =
             text_of("; the old report is in %s/earlier", results->out);
         remark_on_change(results, row, name, was, was ? ending : "");
-        free(ending);
     }
 
     if (last || !is_unsettled(row)) {
@@ -181,7 +177,7 @@ void results_add_submission(struct results *results, const json_t *row)
 void results_add_person(struct results *results, const struct person *person,
                         const json_t *row, bool is_own_row)
 {
-    char *key = text_of("%s/%s", person->id, person->name);
+    OWNED char *key = text_of("%s/%s", person->id, person->name);
     const char *whose = person->name[0] ? person->name : person->id;
     json_t *was =
         json_object_get(json_object_get(results->last, "people"), key);
@@ -203,7 +199,6 @@ void results_add_person(struct results *results, const struct person *person,
     } else if (is_own_row) {
         json_object_set(people, key, json_object_get(row, "score"));
     }
-    free(key);
 }
 
 /* Their scores are kept, since a submission may come back. */
@@ -238,8 +233,7 @@ bool results_keep(struct results *results)
         return false;
     }
 
-    char *earlier = text_of("%s/earlier", results->out);
+    OWNED char *earlier = text_of("%s/earlier", results->out);
     folder_clear(earlier, OLD_PEOPLE);
-    free(earlier);
     return true;
 }

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/outputs.h"
 #include "tester/grade/compiler_remarks.h"
@@ -97,7 +98,7 @@ static void review_maximum(const json_t *rows, double max_score)
 /* A faulty test usually affects the whole class, so each is named once. */
 static void review_test_faults(const json_t *rows)
 {
-    json_t *named = json_object();
+    json_auto_t *named = json_object();
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *fault, *row = json_array_get(rows, i);
         for (size_t k = 0; (fault = member_at(row, "test_faults", k)); k++) {
@@ -112,7 +113,6 @@ static void review_test_faults(const json_t *rows)
             }
         }
     }
-    json_decref(named);
 }
 
 static bool any_awaits(const json_t *rows, enum acceptance what)
@@ -127,7 +127,7 @@ static bool any_awaits(const json_t *rows, enum acceptance what)
 /* Name only the words that would settle some grade of this batch. */
 static void say_how_to_accept(const json_t *rows, bool is_term)
 {
-    char *words = NULL;
+    OWNED char *words = NULL;
     for (enum acceptance what = 0; acceptance_words[what]; what++) {
         if (any_awaits(rows, what)) {
             text_add(&words, "%s\"%s\"", words ? " or " : "",
@@ -145,7 +145,6 @@ static void say_how_to_accept(const json_t *rows, bool is_term)
                    ? "; to run what was left out, raise \"budget_s\""
                    : "");
     }
-    free(words);
 }
 
 /* The first rows are those of the submissions, and the others of people. */
@@ -167,7 +166,7 @@ static void review_rafts(const json_t *rows, size_t submissions)
 
 void review_missing(const struct roster *roster)
 {
-    char *names = NULL;
+    OWNED char *names = NULL;
     for (size_t i = 0; i < roster->people_count; i++) {
         if (!roster->people[i]->student) {
             text_add(&names, "%s%s", names ? "; " : "",
@@ -178,7 +177,6 @@ void review_missing(const struct roster *roster)
     if (names) {
         remark(REMARK_NOTE, NULL, "handed in nothing: %s", names);
     }
-    free(names);
 }
 
 static void review_gradebook(const struct gradebook *book, const char *out)

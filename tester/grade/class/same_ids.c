@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/class/matching.h"
 #include "tester/util/text.h"
 
@@ -44,9 +45,8 @@ static void add_numbers_of(json_t *owners, const struct person *person,
 
     /* The entries of a plain folder may be named by student numbers. */
     if (person->student && matching_is_number(person->student->name)) {
-        char *own = matching_id_key(person->student->name);
+        OWNED char *own = matching_id_key(person->student->name);
         add_owner(owners, "submission", own, number);
-        free(own);
     }
 }
 
@@ -100,25 +100,22 @@ static struct witness witness_of(const struct roster *roster,
                                  const struct table *table, size_t row,
                                  const bool *other)
 {
-    json_t *whole = matching_identity(table, row, other);
+    json_auto_t *whole = matching_identity(table, row, other);
     json_t *identity = translated_by(NULL, whole);
-    json_decref(whole);
     return (struct witness){identity, matching_find(roster, identity).person};
 }
 
 static bool is_namesake(const struct witness *witness,
                         const struct person *person)
 {
-    json_t *ours =
+    json_auto_t *ours =
         matching_name_keys(member_text(witness->identity, "label"), true);
-    json_t *theirs = matching_name_keys(person->name, true);
+    json_auto_t *theirs = matching_name_keys(person->name, true);
 
     bool is = false;
     for (size_t i = 0; i < json_array_size(ours); i++) {
         is |= json_equal(json_array_get(ours, i), json_array_get(theirs, 0));
     }
-    json_decref(theirs);
-    json_decref(ours);
     return is;
 }
 
@@ -136,17 +133,15 @@ static json_t *numbers_in(const struct table *table, size_t column)
 {
     json_t *numbers = json_array();
     for (size_t row = 0; row < table->count; row++) {
-        char *cell = matching_id_cell(table, row, column);
+        OWNED char *cell = matching_id_cell(table, row, column);
         const char *digits = matching_is_participant(cell)
                                  ? cell + strcspn(cell, "0123456789")
                                  : cell;
-        char *key = row >= table->first && matching_is_number(digits)
-                        ? matching_id_key(digits)
-                        : NULL;
+        OWNED char *key = row >= table->first && matching_is_number(digits)
+                              ? matching_id_key(digits)
+                              : NULL;
 
         json_array_append_new(numbers, key ? json_string(key) : json_null());
-        free(key);
-        free(cell);
     }
     return numbers;
 }
@@ -156,8 +151,8 @@ static json_t *numbers_in(const struct table *table, size_t column)
 static size_t agreement(const struct search *search, const json_t *numbers,
                         const json_t *owners)
 {
-    json_t *listed = json_object(), *agreeing = json_object(),
-           *proven = json_object();
+    json_auto_t *listed = json_object(), *agreeing = json_object(),
+                *proven = json_object();
     for (size_t row = 0; row < json_array_size(numbers); row++) {
         const char *number = json_string_value(json_array_get(numbers, row));
         if (!number) {
@@ -184,9 +179,6 @@ static size_t agreement(const struct search *search, const json_t *numbers,
                    2 * count > json_object_size(owners);
     bool is_proven = json_object_size(proven) >= PROOFS_MIN;
 
-    json_decref(proven);
-    json_decref(agreeing);
-    json_decref(listed);
     return is_most && is_proven ? count : 0;
 }
 
@@ -250,7 +242,7 @@ static bool is_by_chance(const struct column_match *column,
 static json_t *kinds_in(const struct search *search, const bool *other)
 {
     size_t count = search->table->columns;
-    struct column_match *all = lab_xcalloc(count + 1, sizeof(*all));
+    OWNED struct column_match *all = lab_xcalloc(count + 1, sizeof(*all));
     bool has_any = false;
     for (size_t k = 0; k < count; k++) {
         if (!other[k] &&
@@ -270,7 +262,6 @@ static json_t *kinds_in(const struct search *search, const bool *other)
     for (size_t k = 0; k < count; k++) {
         json_decref(all[k].numbers);
     }
-    free(all);
     return kinds;
 }
 

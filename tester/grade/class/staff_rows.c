@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/class/given_table.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/matching.h"
@@ -38,8 +39,8 @@ bool reading_give(struct reading *r, const char *member, const char *part,
 {
     const struct student *student =
         r->tables->roster->people[r->person]->student;
-    char *own = text_of("%d %s %s", r->person, member, part);
-    char *shared =
+    OWNED char *own = text_of("%d %s %s", r->person, member, part);
+    OWNED char *shared =
         text_of("/%s/%s %s", student ? student->name : own, member, part);
     bool ok = !json_object_get(r->given, own) ||
               member_number(r->given, own) == (double)value ||
@@ -68,8 +69,6 @@ bool reading_give(struct reading *r, const char *member, const char *part,
             standing_set(reading_standing(r), member, part, value);
         }
     }
-    free(shared);
-    free(own);
     return ok;
 }
 
@@ -94,7 +93,7 @@ bool reading_days(const struct reading *r, const char *headings, bool are_free,
 {
     enum { DAYS_MAX = 365, DAY_S = 86400 };
     double days = 0;
-    char *cell = reading_cell(r, table_column(&r->table, headings));
+    OWNED char *cell = reading_cell(r, table_column(&r->table, headings));
     bool ok = cell_is_blank(cell) ||
               (table_number(cell, &days) && days >= 0 && days <= DAYS_MAX &&
                (!are_free || days == floor(days))) ||
@@ -105,7 +104,6 @@ bool reading_days(const struct reading *r, const char *headings, bool are_free,
     *value = cell_is_blank(cell) || !ok
                  ? -1
                  : (time_t)round(days * (are_free ? 1 : DAY_S));
-    free(cell);
     return ok;
 }
 
@@ -121,29 +119,25 @@ static bool give_days(struct reading *r, const char *headings, const char *part)
 bool reading_extension(struct reading *r, const char *headings_of_until,
                        const char *part)
 {
-    char *until = reading_cell(r, table_column(&r->table, headings_of_until));
-    bool ok =
-        (cell_is_blank(until) || reading_give_time(r, "until", part, until)) &&
-        give_days(r, HEADINGS_OF_DAYS, part) &&
-        give_days(r, HEADINGS_OF_LATE_DAYS, NULL);
-    free(until);
-    return ok;
+    OWNED char *until =
+        reading_cell(r, table_column(&r->table, headings_of_until));
+    return (cell_is_blank(until) ||
+            reading_give_time(r, "until", part, until)) &&
+           give_days(r, HEADINGS_OF_DAYS, part) &&
+           give_days(r, HEADINGS_OF_LATE_DAYS, NULL);
 }
 
 static bool read_part(struct reading *r)
 {
-    char *cell = reading_cell(r, r->part_column);
+    OWNED char *cell = reading_cell(r, r->part_column);
     r->part = cell_is_blank(cell) || strcasecmp(cell, "all") == 0
                   ? r->file_part
                   : staff_tables_part(r->tables->rubric, cell);
-    bool ok =
-        r->part ||
-        table_complain(&r->table, r->row,
-                       "the rubric has no part '%s'; leave the cell empty "
-                       "for all parts",
-                       cell);
-    free(cell);
-    return ok;
+    return r->part ||
+           table_complain(&r->table, r->row,
+                          "the rubric has no part '%s'; leave the cell empty "
+                          "for all parts",
+                          cell);
 }
 
 /* Rows that say nothing, such as Moodle's for those who handed in nothing, need
@@ -152,9 +146,8 @@ static bool says_something(const struct reading *r)
 {
     bool does = false;
     for (size_t k = 0; !does && k < r->table.columns; k++) {
-        char *cell = r->other[k] ? reading_cell(r, (int)k) : NULL;
+        OWNED char *cell = r->other[k] ? reading_cell(r, (int)k) : NULL;
         does = cell && (int)k != r->part_column && !cell_is_blank(cell);
-        free(cell);
     }
     return does;
 }
@@ -178,7 +171,7 @@ static struct mentions mentions_of(struct reading *r)
             (r->is_wanted && !r->is_wanted(r))) {
             continue;
         }
-        json_t *identity = matching_identity(&r->table, r->row, r->other);
+        json_auto_t *identity = matching_identity(&r->table, r->row, r->other);
         if (!says_something(r)) {
             if (identity && r->is_grant) {
                 remark(REMARK_INPUT, NULL,
@@ -192,7 +185,6 @@ static struct mentions mentions_of(struct reading *r)
         } else {
             add_mention(&all, r->row, json_incref(identity));
         }
-        json_decref(identity);
     }
     return all;
 }
@@ -203,10 +195,9 @@ static bool names_submission(const struct reading *r)
 {
     bool may = table_column(&r->table, HEADINGS_OF_PEOPLE) < 0;
     for (size_t k = 0; !may && k < r->table.columns; k++) {
-        char *cell = reading_cell(r, (int)k);
+        OWNED char *cell = reading_cell(r, (int)k);
         may = table_column_is(&r->table, k, "submission name id identifier") &&
               strcmp(cell, r->label) == 0;
-        free(cell);
     }
     return may && roster_find(r->tables->roster, r->label) != NULL;
 }
@@ -228,10 +219,9 @@ static void learn_ids(const struct reading *r, const struct mention *mention)
     }
 
     if (is_sure) {
-        json_t *ids = json_copy(mention->identity);
+        json_auto_t *ids = json_copy(mention->identity);
         json_object_del(ids, "names");
         ids_add_row(person->known, ids);
-        json_decref(ids);
     }
 }
 
@@ -245,7 +235,7 @@ static bool may_enrol(const struct reading *r)
 /* A member who has handed in for the team of this name. */
 static int member_with_upload(const struct roster *roster, const char *name)
 {
-    char *team = matching_folded(name);
+    OWNED char *team = matching_folded(name);
     int found = MATCH_NOBODY;
     for (size_t i = 0; found == MATCH_NOBODY && i < roster->people_count; i++) {
         const struct person *person = roster->people[i];
@@ -254,7 +244,6 @@ static int member_with_upload(const struct roster *roster, const char *name)
             found = (int)i;
         }
     }
-    free(team);
     return found;
 }
 
@@ -267,12 +256,11 @@ static bool read_mention(struct reading *r, const struct mention *mention,
     r->names_submission = names_submission(r);
     if (r->person == MATCH_NOBODY) {
         /* Without the class list, a team is known only by its submission. */
-        char *submission = matching_repository(&r->table, r->row);
+        OWNED char *submission = matching_repository(&r->table, r->row);
         if (roster_find(r->tables->roster, submission)) {
             r->person =
                 matching_find_name(r->tables->roster, submission).person;
         }
-        free(submission);
     }
     if (r->person == MATCH_NOBODY && may_enrol(r)) {
         r->person = others_enrol(r->tables->others, mention->identity,
@@ -313,10 +301,9 @@ static bool has_only_parts(struct reading *r, size_t column)
 {
     size_t filled = 0, parts = 0;
     for (r->row = r->table.first; r->row < r->table.count; r->row++) {
-        char *cell = reading_cell(r, (int)column);
+        OWNED char *cell = reading_cell(r, (int)column);
         filled += !cell_is_blank(cell) && strcasecmp(cell, "all") != 0;
         parts += staff_tables_part(r->tables->rubric, cell) != NULL;
-        free(cell);
     }
     return parts > 0 && parts == filled;
 }
@@ -332,12 +319,11 @@ static bool overlooks_no_parts(struct reading *r)
         if (!r->other[k] &&
             !table_column_is(&r->table, k, HEADINGS_OF_PEOPLE) &&
             has_only_parts(r, k)) {
-            char *heading = table_cell(&r->table, r->table.first - 1, k);
+            OWNED char *heading = table_cell(&r->table, r->table.first - 1, k);
             table_complain(&r->table, r->table.first - 1,
                            "the column '%s' names parts; head it \"part\", or "
                            "remove it if the rows are about all parts",
                            heading);
-            free(heading);
             return false;
         }
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/resubmissions.h"
 #include "tester/grade/class/same_ids.h"
@@ -86,9 +87,8 @@ static bool has_time(struct reading *r, size_t column)
 {
     bool has = false;
     for (r->row = r->table.first; !has && r->row < r->table.count; r->row++) {
-        char *cell = reading_cell(r, (int)column);
+        OWNED char *cell = reading_cell(r, (int)column);
         has = looks_like_time(cell);
-        free(cell);
     }
     return has;
 }
@@ -98,12 +98,11 @@ static void find_part_column(struct reading *r)
 {
     r->row = r->table.first;
     for (size_t k = 1; !r->table.headings && k < r->table.columns; k++) {
-        char *cell = reading_cell(r, (int)k);
+        OWNED char *cell = reading_cell(r, (int)k);
         if (staff_tables_part(r->tables->rubric, cell)) {
             r->part_column = (int)k;
             r->other[k] = true;
         }
-        free(cell);
     }
 }
 
@@ -114,7 +113,7 @@ static bool find_time_columns(struct reading *r)
     const struct table *table = &r->table;
     int general = -1, unnamed = 0, of_parts = 0;
     for (size_t k = 0; k < table->columns; k++) {
-        char *heading = table_cell(table, table->first - 1, k);
+        OWNED char *heading = table_cell(table, table->first - 1, k);
         if (has_time(r, k)) {
             r->time_parts[k] = staff_tables_part(r->tables->rubric, heading);
             r->other[k] = r->time_parts[k] != NULL;
@@ -122,7 +121,6 @@ static bool find_time_columns(struct reading *r)
             unnamed += !r->other[k];
             general = r->other[k] ? general : (int)k;
         }
-        free(heading);
     }
     if (table_column(table, HEADINGS_OF_TIMES) >= 0) {
         general = table_column(table, HEADINGS_OF_TIMES);
@@ -149,7 +147,7 @@ static bool read_moodle_deadline(const struct reading *r, time_t *until)
 {
     static const char words[] = "Extension granted until: ";
     const struct table *table = &r->table;
-    char *status = reading_cell(r, table_column(table, "status"));
+    OWNED char *status = reading_cell(r, table_column(table, "status"));
     char *granted = strstr(status, words);
     char *end = granted ? strstr(granted, " - ") : NULL;
     if (end) {
@@ -157,7 +155,7 @@ static bool read_moodle_deadline(const struct reading *r, time_t *until)
     }
 
     bool is_worksheet = staff_tables_is_worksheet(table);
-    char *due =
+    OWNED char *due =
         reading_cell(r, is_worksheet ? table_column(table, "duedate") : -1);
 
     time_t extended = 0, overridden = 0;
@@ -166,8 +164,6 @@ static bool read_moodle_deadline(const struct reading *r, time_t *until)
         (cell_is_blank(due) || reading_time(r, due, &overridden));
     *until = extended > overridden ? extended : overridden;
 
-    free(due);
-    free(status);
     return ok;
 }
 
@@ -214,25 +210,22 @@ static void compare_with_tag(struct reading *r)
     if (!student || counted <= STANDING_ON_TIME) {
         return;
     }
-    char *tag = reading_cell(r, table_column(&r->table, "submissiontag"));
-    char *key = text_of("warned %s", student->name);
+    OWNED char *tag = reading_cell(r, table_column(&r->table, "submissiontag"));
+    OWNED char *key = text_of("warned %s", student->name);
     struct tm date = {.tm_sec = 0};
     time_t tagged =
         strptime(tag, "submit/%Y-%m-%dT%H-%M-%SZ", &date) ? timegm(&date) : 0;
     if (tagged > counted + QUEUE_S && is_after_a_deadline(r, tagged) &&
         !json_object_get(r->given, key)) {
         json_object_set_new(r->given, key, json_true());
-        char *claimed = lab_xstrdup(timestamp_text(counted));
+        OWNED char *claimed = lab_xstrdup(timestamp_text(counted));
         remark(REMARK_DOUBTFUL_TIME, student->name,
                "it counts as handed in at %s, but its tag says %s. Students "
                "can set a commit's date, so check when it was pushed, and "
                "correct \"datetime\" in %s:%d",
                claimed, timestamp_text(tagged), r->table.path,
                table_line(&r->table, r->row));
-        free(claimed);
     }
-    free(key);
-    free(tag);
 }
 
 /* A time with a tag is about that upload alone, and so outranks any other. */
@@ -250,9 +243,9 @@ static bool give_time(struct reading *r, const char *part, char *cell)
 
     const char *tag = tag_cut(cell);
     bool is_clock = fnmatch("*[0-9][0-9][0-9][0-9]*:*", cell, 0) != 0;
-    char *date = reading_cell(r, is_clock ? r->date_column : -1);
-    char *text = text_of("%s%s%s", date, date[0] ? " " : "", cell);
-    char *confirmed =
+    OWNED char *date = reading_cell(r, is_clock ? r->date_column : -1);
+    OWNED char *text = text_of("%s%s%s", date, date[0] ? " " : "", cell);
+    OWNED char *confirmed =
         text_of("confirmed %s/%s", part, student ? student->name : "");
 
     time_t when;
@@ -271,9 +264,6 @@ static bool give_time(struct reading *r, const char *part, char *cell)
             (double)standing_get(student->standing, "submitted", ""));
     }
 
-    free(confirmed);
-    free(text);
-    free(date);
     return ok;
 }
 
@@ -282,11 +272,10 @@ static bool read_time_row(struct reading *r)
     bool ok = read_moodle_extension(r);
     for (size_t k = 0; ok && k < r->table.columns; k++) {
         const char *part = r->time_parts[k];
-        char *cell = part ? reading_cell(r, (int)k) : NULL;
+        OWNED char *cell = part ? reading_cell(r, (int)k) : NULL;
         if (cell && !cell_is_blank(cell)) {
             ok = give_time(r, part[0] ? part : r->part, cell);
         }
-        free(cell);
     }
     if (ok) {
         compare_with_tag(r);
@@ -299,14 +288,13 @@ static bool is_no_withdrawal(struct reading *r)
 {
     bool is_withdrawal = false;
     for (size_t k = 0; k < r->table.columns; k++) {
-        char *cell = r->time_parts[k] ? reading_cell(r, (int)k) : NULL;
+        OWNED char *cell = r->time_parts[k] ? reading_cell(r, (int)k) : NULL;
         if (cell &&
             strncasecmp(cell, TAG_WITHDRAWN, strlen(TAG_WITHDRAWN)) == 0) {
             json_object_set_new(r->tables->withdrawn,
                                 cell + strlen(TAG_WITHDRAWN), json_true());
             is_withdrawal = true;
         }
-        free(cell);
     }
     return !is_withdrawal;
 }
@@ -317,9 +305,8 @@ static void skip_unknown_headings(struct reading *r)
     bool has_digits = false;
     r->row = 0;
     for (size_t k = 0; k < r->table.columns; k++) {
-        char *cell = reading_cell(r, (int)k);
+        OWNED char *cell = reading_cell(r, (int)k);
         has_digits |= strpbrk(cell, "0123456789") || looks_like_time(cell);
-        free(cell);
     }
     r->table.first += !r->table.headings && !has_digits && r->table.count > 1;
 }
@@ -354,21 +341,19 @@ bool staff_tables_add_timed_parts(const struct rubric *rubric, const char *path,
     find_part_column(r);
 
     for (size_t k = 0; k < r->table.columns; k++) {
-        char *heading = table_cell(&r->table, r->table.first - 1, k);
+        OWNED char *heading = table_cell(&r->table, r->table.first - 1, k);
         if (staff_tables_part(rubric, heading) && has_time(r, k)) {
             json_object_set(parts, staff_tables_part(rubric, heading),
                             json_true());
         }
-        free(heading);
     }
 
     for (r->row = r->table.first; r->row < r->table.count; r->row++) {
-        char *cell = reading_cell(r, r->part_column);
+        OWNED char *cell = reading_cell(r, r->part_column);
         if (staff_tables_part(rubric, cell)) {
             json_object_set(parts, staff_tables_part(rubric, cell),
                             json_true());
         }
-        free(cell);
     }
     return reading_end(r, true);
 }
@@ -385,7 +370,7 @@ static void warn_of_unknown_columns(const struct reading *r)
 {
     bool has_names = table_column(&r->table, HEADINGS_OF_PEOPLE) >= 0;
     for (size_t k = 0; has_names && k < r->table.columns; k++) {
-        char *heading = table_cell(&r->table, r->table.first - 1, k);
+        OWNED char *heading = table_cell(&r->table, r->table.first - 1, k);
         if (!r->other[k] && heading[0] != '\0' &&
             !same_ids_kind(&r->table, k) &&
             !table_column_is(&r->table, k,
@@ -395,7 +380,6 @@ static void warn_of_unknown_columns(const struct reading *r)
                    "are part, days, until and late days",
                    r->table.path, heading);
         }
-        free(heading);
     }
 }
 

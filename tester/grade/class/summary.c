@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/cap.h"
 #include "tester/grade/class/troubles.h"
 #include "tester/grade/compiler_remarks.h"
@@ -119,12 +120,10 @@ static char *note_on_cause(const json_t *report, const json_t *cause)
     const char *name = member_text(cause, "first");
     const json_t *test =
         element_with(json_object_get(report, "tests"), "name", name);
-    char *reason = json_object_get(cause, "code")
-                       ? reason_of(test)
-                       : lab_xstrdup(member_text(cause, "cause"));
-    char *text = text_of("%s: %s", name, reason);
-    free(reason);
-    return text;
+    OWNED char *reason = json_object_get(cause, "code")
+                             ? reason_of(test)
+                             : lab_xstrdup(member_text(cause, "cause"));
+    return text_of("%s: %s", name, reason);
 }
 
 /* Corrections, untested parts and the cap come first: without them, the columns
@@ -182,9 +181,8 @@ static char *note_of(const json_t *report)
     }
     const char *problem = member_text(report, "problem");
     if (note && grade_status_of(report) == GRADE_DOES_NOT_COMPILE) {
-        char *line = line_of_problem(problem);
+        OWNED char *line = line_of_problem(problem);
         text_add(&note, "; %s", line);
-        free(line);
     }
     if (member_flag(report, "other_dialect")) {
         text_add(&note, "%s%.*s", note ? "; " : "", (int)strcspn(problem, "\n"),
@@ -215,7 +213,7 @@ static bool is_for_staff(const json_t *report)
 static void add_not_passed(json_t *summary, const json_t *report)
 {
     const json_t *row;
-    char *names = NULL;
+    OWNED char *names = NULL;
     bool any_passed = false;
     for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
         bool is_blocked = json_object_get(row, "blocked_by") != NULL;
@@ -228,7 +226,6 @@ static void add_not_passed(json_t *summary, const json_t *report)
     }
 
     member_set_text(summary, "not_passed", any_passed ? names : NOT_PASSED_ALL);
-    free(names);
 }
 
 json_t *summary_of(const json_t *report)
@@ -243,7 +240,7 @@ json_t *summary_of(const json_t *report)
     const json_t *row;
     json_t *failed = json_object();
     json_t *summary = json_pack("{s:o}", "failed", failed);
-    char *note = note_of(report);
+    OWNED char *note = note_of(report);
     members_copy(summary, report, names);
     compiler_remarks_prepare(summary, report);
     if (!json_object_get(report, "mistakes")) { /* it is no summary already */
@@ -259,21 +256,18 @@ json_t *summary_of(const json_t *report)
     for (size_t i = 0; (row = member_at(report, "tests", i)) != NULL; i++) {
         if (member_is(row, "verdict", "fail") &&
             json_object_get(row, "failure")) {
-            char *reason = reason_of(row);
+            OWNED char *reason = reason_of(row);
             member_set_text(failed, member_text(row, "name"), reason);
-            free(reason);
         }
     }
     troubles_add(summary, report);
-    free(note);
     return summary;
 }
 
 void summary_add_item(json_t *object, const char *member, const char *text)
 {
     const char *before = member_text(object, member);
-    char *all = text_of("%s%s%s", before,
-                        before[0] && text[0] ? SUMMARY_SEPARATOR : "", text);
+    OWNED char *all = text_of(
+        "%s%s%s", before, before[0] && text[0] ? SUMMARY_SEPARATOR : "", text);
     member_set_text(object, member, all);
-    free(all);
 }

@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/cluster/harness/mistakes.h"
 #include "tester/grade/class/html.h"
 #include "tester/labs/registry.h"
@@ -280,7 +281,7 @@ void teaching_overview(const json_t *class, enum audience audience, FILE *to)
 {
     struct ranking ranking = ranking_of(class, audience);
     size_t all = json_array_size(json_object_get(class, "submissions"));
-    char *heading =
+    OWNED char *heading =
         text_of("Mistakes in %zu submission%s", all, all == 1 ? "" : "s");
 
     fputs("<div class=overview><div>\n", to);
@@ -295,7 +296,6 @@ void teaching_overview(const json_t *class, enum audience audience, FILE *to)
     write_progress(class, audience, to);
     fputs("</div></div>\n", to);
 
-    free(heading);
     free(ranking.at);
 }
 
@@ -334,11 +334,10 @@ static void write_broken_rule(const struct trouble *trouble, FILE *to)
 
     fputs(". Its usual causes are:<ul>", to);
     for (const char *at = rule->causes; *at != '\0';) {
-        char *line = text_of("%.*s", (int)strcspn(at, "\n"), at);
+        OWNED char *line = text_of("%.*s", (int)strcspn(at, "\n"), at);
         fputs("<li>", to);
         format_escaped(line, to);
         at += strlen(line) + (at[strlen(line)] == '\n');
-        free(line);
     }
     fputs("</ul>\n", to);
 }

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "tester/run/report/findings.h"
 #include "tester/util/text.h"
 
@@ -33,9 +34,8 @@ static json_t *example_of(const json_t *test)
     bool is_shown = json_object_get(failure, "picture") != NULL;
     const char *file =
         member_text(failure, is_shown ? "picture" : "staff_picture");
-    char *picture = text_of("%s%s", is_shown ? "student/" : "", file);
+    OWNED char *picture = text_of("%s%s", is_shown ? "student/" : "", file);
     member_set_text(example, "picture", picture);
-    free(picture);
     return example;
 }
 

@@ -52,7 +52,7 @@ void unlisted_check_book(const struct roster *roster)
 
 bool unlisted_check(const struct roster *roster)
 {
-    json_t *listed = json_object(), *names = json_array();
+    json_auto_t *listed = json_object(), *names = json_array();
     for (size_t i = 0; i < roster->people_count; i++) {
         const struct person *person = roster->people[i];
         if (person->student && person->is_listed) {
@@ -75,7 +75,5 @@ bool unlisted_check(const struct roster *roster)
             "nobody on the list of the class fits this submission");
     }
     remark_on_unlisted_members(roster, listed);
-    json_decref(names);
-    json_decref(listed);
     return any;
 }

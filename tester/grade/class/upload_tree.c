@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/intake/upload.h"
@@ -35,7 +36,8 @@ static bool walk_tree(struct walk *walk, const char *path, int options)
 
     for (FTSENT *entry; ok && (entry = fts_read(tree)) != NULL;) {
         const char *below = entry->fts_path + strlen(path);
-        char *tidy = name_tidy(entry->fts_level > 0 ? below : entry->fts_name);
+        OWNED char *tidy =
+            name_tidy(entry->fts_level > 0 ? below : entry->fts_name);
         if (entry->fts_level > 0 && name_is_ignored(tidy)) {
             fts_set(tree, entry, FTS_SKIP);
         } else if (entry->fts_info != FTS_D && entry->fts_info != FTS_DP) {
@@ -43,7 +45,6 @@ static bool walk_tree(struct walk *walk, const char *path, int options)
                              entry->fts_level > 0 ? below + (below[0] == '/')
                                                   : tidy);
         }
-        free(tidy);
     }
 
     if (tree) {
@@ -56,11 +57,10 @@ static bool walk_tree(struct walk *walk, const char *path, int options)
  * opened as an archive, whatever its name. */
 static size_t limit_of(const FTSENT *entry, const char *name)
 {
-    char *tidy = name_tidy(name);
+    OWNED char *tidy = name_tidy(name);
     size_t limit = entry->fts_level == 0 && !name_is_source(tidy)
                        ? (size_t)PACKING_MIB_MAX << 20
                        : upload_limit_of(tidy);
-    free(tidy);
     return entry->fts_info == FTS_F ? limit : 0;
 }
 
@@ -141,7 +141,7 @@ static bool copy_entry(struct walk *walk, const FTSENT *entry, const char *name)
     bool ok = file_write(walk->to, name, content);
     bytes_free(&content);
 
-    char *copy = text_of("%s/%s", walk->to, name);
+    OWNED char *copy = text_of("%s/%s", walk->to, name);
     if (ok && (is_too_large ? truncate(copy, (off_t)limit + 1) != 0
                             : entry->fts_info != FTS_F &&
                                   (unlink(copy) != 0 ||
@@ -149,7 +149,6 @@ static bool copy_entry(struct walk *walk, const FTSENT *entry, const char *name)
         complain("cannot write %s: %s", copy, strerror(errno));
         ok = false;
     }
-    free(copy);
     return ok;
 }
 

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/options.h"
 #include "tester/util/child.h"
@@ -68,9 +69,8 @@ static size_t wait_for_one(const struct workforce *workforce,
     for (size_t i = 0; i < workforce->parallel; i++) {
         if (slots[i].pid == pid) {
             char *text = texts[slots[i].number] = take_text(&slots[i], status);
-            json_t *result = text ? json_loads(text, 0, NULL) : NULL;
+            json_auto_t *result = text ? json_loads(text, 0, NULL) : NULL;
             workforce->ended(workforce->context, slots[i].number, result);
-            json_decref(result);
             return 1;
         }
     }
@@ -109,8 +109,8 @@ static size_t run_all(const struct workforce *workforce, struct slot *slots,
 
 json_t *workforce_run(const struct workforce *workforce)
 {
-    struct slot *slots = lab_xcalloc(workforce->parallel, sizeof(*slots));
-    char **texts = lab_xcalloc(workforce->count + 1, sizeof(*texts));
+    OWNED struct slot *slots = lab_xcalloc(workforce->parallel, sizeof(*slots));
+    OWNED char **texts = lab_xcalloc(workforce->count + 1, sizeof(*texts));
     size_t ended = run_all(workforce, slots, texts);
     json_t *results = ended == workforce->count ? json_array() : NULL;
     if (!results) {
@@ -124,7 +124,5 @@ json_t *workforce_run(const struct workforce *workforce)
         json_array_append_new(results, result ? result : json_null());
         free(texts[i]);
     }
-    free(texts);
-    free(slots);
     return results;
 }

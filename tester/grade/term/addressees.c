@@ -4,14 +4,13 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/util/text.h"
 
 static bool is_in_team(const struct person *person, const char *name)
 {
-    char *folded = person->team ? matching_folded(name) : NULL;
-    bool is = folded && strcmp(person->team, folded) == 0;
-    free(folded);
-    return is;
+    OWNED char *folded = person->team ? matching_folded(name) : NULL;
+    return folded && strcmp(person->team, folded) == 0;
 }
 
 /* Everybody keeps their number. Whoever uploads for a team may also be known by
@@ -40,10 +39,8 @@ static void list_people(struct roster *people, const struct roster *class)
 
 static bool stands_under_submission(const struct reading *r)
 {
-    char *cell = reading_cell(r, table_column(&r->table, "submission"));
-    bool does = strcmp(cell, r->label) == 0;
-    free(cell);
-    return does;
+    OWNED char *cell = reading_cell(r, table_column(&r->table, "submission"));
+    return strcmp(cell, r->label) == 0;
 }
 
 /* The roster takes two members of one upload for the same, so ask again. */

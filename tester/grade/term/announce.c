@@ -2,6 +2,7 @@
  * Layer: tester/grade/term. See announce.h. */
 #include "tester/grade/term/announce.h"
 
+#include "base/owned.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/term/publish.h"
 #include "tester/util/files.h"
@@ -20,7 +21,7 @@ json_t *announce_last(const struct term *term, const struct due *due)
 static bool name_if_new(const char *folder, const char *name, const char *lead,
                         const json_t *last, json_t *results)
 {
-    char *path = text_of("%s/%s", folder, name);
+    OWNED char *path = text_of("%s/%s", folder, name);
     struct hash hash = hash_file_or_empty(path);
     member_set_text(results, name, hash.text);
 
@@ -28,15 +29,14 @@ static bool name_if_new(const char *folder, const char *name, const char *lead,
     if (is_new) {
         printf("%s %s\n", lead, path);
     }
-    free(path);
     return is_new;
 }
 
 static bool name_files(const struct term *term, const struct due *due,
                        json_t *results)
 {
-    char *folder = publish_folder(term, due);
-    json_t *last = announce_last(term, due);
+    OWNED char *folder = publish_folder(term, due);
+    json_auto_t *last = announce_last(term, due);
     bool has_book = file_exists(folder, OUT_BOOK);
 
     bool any = has_book ? name_if_new(folder, OUT_BOOK, "import", last, results)
@@ -44,8 +44,6 @@ static bool name_files(const struct term *term, const struct due *due,
                                       "enter the scores of", last, results);
     any |= name_if_new(folder, "feedback.zip", "upload", last, results);
 
-    json_decref(last);
-    free(folder);
     return any;
 }
 
@@ -63,12 +61,10 @@ static bool keep_results(const struct term *term, bool names_files)
         puts("there is nothing new to import");
     }
 
-    json_t *scores = json_pack("{s:s, s:o}", "format", SCORES_FORMAT,
-                               "deadlines", deadlines);
-    bool kept = fflush(stdout) == 0 && !ferror(stdout) &&
-                file_format(term->record, TERM_SCORES, text_write_json, scores);
-    json_decref(scores);
-    return kept;
+    json_auto_t *scores = json_pack("{s:s, s:o}", "format", SCORES_FORMAT,
+                                    "deadlines", deadlines);
+    return fflush(stdout) == 0 && !ferror(stdout) &&
+           file_format(term->record, TERM_SCORES, text_write_json, scores);
 }
 
 bool announce(const struct term *term)

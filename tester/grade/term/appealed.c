@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/deadline.h"
 #include "tester/grade/earlier.h"
 #include "tester/grade/kept_rubric.h"
@@ -88,10 +89,8 @@ static char *sources_of(const json_t *deadline, const json_t *claim,
         upload = member_is(old, "sources_hash", hash) ? old : NULL;
     }
 
-    char *sources = text_of("%s/" TERM_SOURCES, out);
-    char *path = deadline_sources(upload, sources);
-    free(sources);
-    return path;
+    OWNED char *sources = text_of("%s/" TERM_SOURCES, out);
+    return deadline_sources(upload, sources);
 }
 
 static bool recall_deadline(const struct term *term, const struct due *due,

@@ -3,6 +3,7 @@
 #include "tester/grade/term/changes.h"
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/status.h"
 #include "tester/util/text.h"
@@ -28,9 +29,10 @@ static void list_change(const struct batch *batch, struct change change)
         return;
     }
 
-    char *label = tally_label(change.tally, change.person);
-    char *from = text_of_score(change.was), *to = text_of_score(change.is);
-    char *text =
+    OWNED char *label = tally_label(change.tally, change.person);
+    OWNED char *from = text_of_score(change.was),
+               *to = text_of_score(change.is);
+    OWNED char *text =
         text_of("the score of %s %s from %s to %s", label,
                 batch->is_preview ? "would change" : "has changed", from, to);
     if (change.has_old_report && !batch->is_preview) {
@@ -51,10 +53,6 @@ static void list_change(const struct batch *batch, struct change change)
     remark(REMARK_CHANGED,
            json_object_get(batch->rows, submission) ? submission : NULL, "%s",
            text);
-    free(text);
-    free(to);
-    free(from);
-    free(label);
 }
 
 /* That of the lab's last converted deadline, which may come after this one. */
@@ -107,7 +105,7 @@ void changes_list(const struct scorebook *scorebook, size_t page,
 
     const struct tally *tally = &scorebook->pages[page].tally;
     const struct result **matches = tally_match(tally, last);
-    bool *is_present = lab_xcalloc(last->count + 1, sizeof(bool));
+    OWNED bool *is_present = lab_xcalloc(last->count + 1, sizeof(bool));
     for (size_t i = 0; i < tally->count; i++) {
         if (!tally_is_person(tally, i)) {
             continue;
@@ -125,6 +123,5 @@ void changes_list(const struct scorebook *scorebook, size_t page,
                                                NO_POINTS, NO_POINTS, false});
         }
     }
-    free(is_present);
     free(matches);
 }

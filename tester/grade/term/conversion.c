@@ -3,6 +3,7 @@
 #include "tester/grade/term/conversion.h"
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/grade/grade_folder.h"
 #include "tester/grade/kept_rubric.h"
 #include "tester/grade/points.h"
@@ -249,10 +250,9 @@ static void list_differences(const struct page *page)
     for (size_t i = 0; i < tally->count; i++) {
         const struct result *result = &tally->results[i];
         if (or_zero(result->difference) != 0) {
-            char *label = tally_label(tally, i);
+            OWNED char *label = tally_label(tally, i);
             printf("  %s keeps the total of %.9g by a difference of %+.9g\n",
                    label, result->published, result->difference);
-            free(label);
         }
     }
 }

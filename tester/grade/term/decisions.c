@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/corrections.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/remarks.h"
@@ -23,10 +24,8 @@ struct deciding {
 static const struct due *named_in(const struct reading *r)
 {
     const struct deciding *deciding = r->context;
-    char *name = reading_cell(r, table_column(&r->table, "deadline"));
-    const struct due *due = term_find(deciding->term, name);
-    free(name);
-    return due;
+    OWNED char *name = reading_cell(r, table_column(&r->table, "deadline"));
+    return term_find(deciding->term, name);
 }
 
 static bool is_of_deadline(struct reading *r)
@@ -154,12 +153,11 @@ static bool read_amounts(const struct reading *r, struct grant *grant)
 static bool is_consistent(struct reading *r, const char *what, const char *part,
                           time_t value)
 {
-    char *key =
+    OWNED char *key =
         text_of("%d %d %s %s", r->person, r->names_submission, what, part);
     bool is = !json_object_get(r->given, key) ||
               member_number(r->given, key) == (double)value;
     member_set_number(r->given, key, (double)value);
-    free(key);
 
     return is || table_complain(&r->table, r->row,
                                 "an earlier line says something else about "

@@ -5,6 +5,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/staff_rows.h"
 #include "tester/grade/term/conversion.h"
 #include "tester/grade/term/owners.h"
@@ -24,10 +25,9 @@ bool decisions_have_cell(const struct table *table, size_t row,
 {
     bool is = false;
     for (size_t k = 0; !is && k < table->columns; k++) {
-        char *cell = table_cell(table, row, k);
+        OWNED char *cell = table_cell(table, row, k);
         is = !cell_is_blank(cell) &&
              (!headings || table_column_is(table, k, headings));
-        free(cell);
     }
     return is;
 }
@@ -49,8 +49,8 @@ static bool check_headings(const struct table *table)
                                " " HEADINGS_OF_REST);
         bool is_first = table_column(table, table_heading(table, k)) == (int)k;
         for (size_t row = table->first; ok && row < table->count; row++) {
-            char *cell = table_cell(table, row, k);
-            char *heading = table_cell(table, table->first - 1, k);
+            OWNED char *cell = table_cell(table, row, k);
+            OWNED char *heading = table_cell(table, table->first - 1, k);
             ok = (is_known && is_first) || cell_is_blank(cell) ||
                  table_complain(
                      table, row,
@@ -58,8 +58,6 @@ static bool check_headings(const struct table *table)
                      "%s; the headings are " DECISIONS_HEADINGS
                      ", and perhaps part, late days and note",
                      cell, k + 1, heading, is_known ? "repeated" : "unknown");
-            free(heading);
-            free(cell);
         }
     }
     return ok;
@@ -68,11 +66,10 @@ static bool check_headings(const struct table *table)
 static bool is_for_whole_lab(const struct table *table, size_t row)
 {
     int column = table_column(table, "part");
-    char *part = column < 0 ? NULL : table_cell(table, row, (size_t)column);
-    bool is = (part && strcasecmp(part, DECISIONS_ALL) == 0) ||
-              decisions_have_cell(table, row, HEADINGS_OF_LATE_DAYS);
-    free(part);
-    return is;
+    OWNED char *part =
+        column < 0 ? NULL : table_cell(table, row, (size_t)column);
+    return (part && strcasecmp(part, DECISIONS_ALL) == 0) ||
+           decisions_have_cell(table, row, HEADINGS_OF_LATE_DAYS);
 }
 
 /* A row must not wait for a folder while the deadlines that it concerns are
@@ -115,21 +112,19 @@ static bool check_row(const struct term *term, const struct table *table,
         return true;
     }
 
-    char *name =
+    OWNED char *name =
         table_cell(table, row, (size_t)table_column(table, "deadline"));
     const struct due *due = term_find(term, name);
     bool ok = due != NULL;
     if (!due) {
-        char *advice = term_names_advice(term);
+        OWNED char *advice = term_names_advice(term);
         table_complain(table, row, "there is no deadline '%s'; %s", name,
                        advice);
-        free(advice);
     } else if (!owner_of_part(term, due)) {
         ok = may_wait(term, table, row, due);
         member_set_number(waiting, due->name,
                           member_number(waiting, due->name) + 1);
     }
-    free(name);
 
     return ok &&
            (decisions_have_cell(table, row,

@@ -88,7 +88,7 @@ static bool read_book(struct due_class *class, const json_t *deadline)
 
 static void say_whose_sources_are_lost(const struct roster *roster)
 {
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     for (size_t i = 0; i < roster->student_count; i++) {
         if (roster->students[i]->path[0] == '\0') {
             json_array_append_new(names,
@@ -103,7 +103,6 @@ static void say_whose_sources_are_lost(const struct roster *roster)
             "but no test can run on them; to supply them, put the "
             "download into the deadline's folder in uploads");
     }
-    json_decref(names);
 }
 
 /* A team's name gets a score of its own if nobody else would get it, or if 0.10

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/candidate.h"
 #include "tester/grade/kept_rubric.h"
 #include "tester/grade/precedence.h"
@@ -60,11 +61,10 @@ static bool derive_seeds(struct due_terms *own, const struct term *term,
     }
 
     for (int is_open = 0; is_open < 2; is_open++) {
-        char *text =
+        OWNED char *text =
             text_of("deadline %s/%s %d %s", due->lab,
                     due->part ? due->part : "", is_open, own->lab.secret);
         own->first_seeds[is_open] = rubric_seed_of(text);
-        free(text);
     }
     return true;
 }

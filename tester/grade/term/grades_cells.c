@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/summary.h"
 #include "tester/util/text.h"
 
@@ -19,13 +20,12 @@ char *grades_cell(const struct table *table, size_t row, const char *heading)
 json_t *grades_list(const struct table *table, size_t row, const char *heading)
 {
     json_t *list = json_array();
-    char *cell = grades_cell(table, row, heading);
+    OWNED char *cell = grades_cell(table, row, heading);
     for (const char *at = cell; *at != '\0';) {
         const char *end = strstr(at, SUMMARY_SEPARATOR);
         size_t length = end ? (size_t)(end - at) : strlen(at);
         json_array_append_new(list, json_stringn(at, length));
         at += length + (end ? strlen(SUMMARY_SEPARATOR) : 0);
     }
-    free(cell);
     return list;
 }

@@ -2,6 +2,7 @@
  * Layer: tester/grade/term. See identity.h. */
 #include "tester/grade/term/identity.h"
 
+#include "base/owned.h"
 #include "tester/grade/class/layouts.h"
 #include "tester/grade/remarks.h"
 #include "tester/util/complain.h"
@@ -24,14 +25,13 @@ static void review_leavers(const struct scorebook *scorebook, size_t before,
                            size_t page)
 {
     const struct tally *tally = &scorebook->pages[before].tally;
-    char *names = NULL;
+    OWNED char *names = NULL;
     for (size_t i = 0; i < tally->count; i++) {
         struct person_at then = {before, i};
         if (tally_is_person(tally, i) &&
             !scorebook_result(scorebook, then, page)) {
-            char *label = label_of(scorebook, then);
+            OWNED char *label = label_of(scorebook, then);
             text_add(&names, "%s'%s'", names ? ", " : "", label);
-            free(label);
         }
     }
 
@@ -39,7 +39,6 @@ static void review_leavers(const struct scorebook *scorebook, size_t before,
         remark(REMARK_INPUT, NULL, "%s has people whom this class lacks: %s",
                name_of_page(scorebook, before), names);
     }
-    free(names);
 }
 
 void identity_review_class(const struct scorebook *scorebook, size_t page)
@@ -129,7 +128,8 @@ static void review_ids(const struct scorebook *scorebook, struct person_at who,
         return;
     }
 
-    char *own = label_of(scorebook, who), *name = label_of(scorebook, other);
+    OWNED char *own = label_of(scorebook, who),
+               *name = label_of(scorebook, other);
     const char *deadline = name_of_page(scorebook, other.deadline);
     if (doubt == DOUBT_ID_ALONE) {
         remark(
@@ -144,8 +144,6 @@ static void review_ids(const struct scorebook *scorebook, struct person_at who,
                "both deadlines",
                own, name, deadline);
     }
-    free(name);
-    free(own);
 }
 
 bool identity_check(const struct scorebook *scorebook, struct person_at who,
@@ -169,8 +167,8 @@ bool identity_check(const struct scorebook *scorebook, struct person_at who,
         return true;
     }
 
-    char *label = label_of(scorebook, who);
-    char *doubt =
+    OWNED char *label = label_of(scorebook, who);
+    OWNED char *doubt =
         text_of("it is unclear who %s of %s was at %s, because %s", label,
                 due->name, name_of_page(scorebook, other), guess.reason);
     bool is_fatal =
@@ -181,7 +179,5 @@ bool identity_check(const struct scorebook *scorebook, struct person_at who,
         remark(REMARK_UNCLEAR_PERSON, submission, "%s; %s", doubt, guess.cure);
     }
 
-    free(doubt);
-    free(label);
     return !is_fatal;
 }

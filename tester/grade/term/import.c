@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/relocation.h"
@@ -73,8 +74,9 @@ static bool has_no_record(const struct term *term)
 static bool lies_elsewhere(const struct old_batch *batch,
                            const struct term *term)
 {
-    char *path = text_of("%s/" TERM_GRADES, term->course.folder);
-    char *grades = realpath(path, NULL), *own = realpath(batch->folder, NULL);
+    OWNED char *path = text_of("%s/" TERM_GRADES, term->course.folder);
+    OWNED char *grades = realpath(path, NULL),
+               *own = realpath(batch->folder, NULL);
     bool does = !grades || !own || !relocation_below(own, grades);
     if (!does) {
         complain("the term writes its own files to %s; move %s out of there, "
@@ -82,17 +84,13 @@ static bool lies_elsewhere(const struct old_batch *batch,
                  path, batch->folder);
     }
 
-    free(own);
-    free(grades);
-    free(path);
     return does;
 }
 
 static bool make_record(const struct term *term)
 {
-    char *path = text_of("%s/" TERM_RECORD, term->scratch);
+    OWNED char *path = text_of("%s/" TERM_RECORD, term->scratch);
     int held = folder_hold(path);
-    free(path);
     return held >= 0 && close(held) == 0 &&
            file_write(
                term->scratch, COURSE_DECISIONS,
@@ -152,9 +150,8 @@ static bool append_text(const char *path, const char *text)
 {
     struct bytes old;
     bool ok = file_read(path, SIZE_MAX, &old);
-    char *whole = text_of("%s%s", ok ? (char *)old.data : "", text);
+    OWNED char *whole = text_of("%s%s", ok ? (char *)old.data : "", text);
     ok = file_replace(path, bytes_of_text(whole));
-    free(whole);
     bytes_free(&old);
     return ok;
 }
@@ -176,11 +173,9 @@ static bool carries_days(const struct batches *all, const char *lab)
 static bool keep_deadline(const struct term *term, const struct due *due,
                           const json_t *results)
 {
-    char *folder = term_record_of(term, due);
-    bool kept = deadline_file_write(folder, TERM_DEADLINE, due->recorded) &&
-                term_hand_over(term, due, STEP_RESULTS, results);
-    free(folder);
-    return kept;
+    OWNED char *folder = term_record_of(term, due);
+    return deadline_file_write(folder, TERM_DEADLINE, due->recorded) &&
+           term_hand_over(term, due, STEP_RESULTS, results);
 }
 
 bool import_lab(const struct term *term, const char *lab)
@@ -193,7 +188,8 @@ bool import_lab(const struct term *term, const char *lab)
 
     for (struct due *due = term->dues; ok && due < term->dues + term->count;
          due++) {
-        json_t *results = json_pack("{s:{}, s:{}}", "submissions", "people");
+        json_auto_t *results =
+            json_pack("{s:{}, s:{}}", "submissions", "people");
         if (strcmp(due->lab, lab) == 0 &&
             (ok = import_deadline(term, due, &all, results)) && due->recorded) {
             if (carries_days(&all, lab)) {
@@ -202,7 +198,6 @@ bool import_lab(const struct term *term, const char *lab)
             old_decisions_move(due->recorded, seen, stream);
             ok = keep_deadline(term, due, results);
         }
-        json_decref(results);
     }
 
     fclose(stream);
@@ -274,8 +269,8 @@ static void name_missing_settings(const struct term *term)
 bool import_finish(const struct term *term)
 {
     const char *course = term->course.folder;
-    char *decisions = text_of("%s/" COURSE_DECISIONS, course);
-    char *record = text_of("%s/" TERM_RECORD, course);
+    OWNED char *decisions = text_of("%s/" COURSE_DECISIONS, course);
+    OWNED char *record = text_of("%s/" TERM_RECORD, course);
     struct bytes table = {NULL, 0};
     bool ok = announce_silently(term) &&
               file_read(term->decisions, SIZE_MAX, &table) &&
@@ -295,7 +290,5 @@ bool import_finish(const struct term *term)
     }
 
     bytes_free(&table);
-    free(record);
-    free(decisions);
     return ok;
 }

@@ -2,6 +2,7 @@
  * Layer: tester/grade/term. See import_batch.h. */
 #include "tester/grade/term/import_batch.h"
 
+#include "base/owned.h"
 #include "tester/grade/class/deadline.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/people.h"
@@ -37,7 +38,7 @@ static bool add_person(json_t *all, const struct people *people,
 static bool add_class(const struct old_batch *batch, json_t *class)
 {
     json_t *deadline = batch->due->recorded, *before = json_deep_copy(deadline);
-    json_t *both = json_pack("[o, O]", before, class);
+    json_auto_t *both = json_pack("[o, O]", before, class);
     json_t *uploads = json_object_get(deadline, "uploads");
     struct people *people = people_join(both);
 
@@ -58,7 +59,6 @@ static bool add_class(const struct old_batch *batch, json_t *class)
             batch->folder, batch->due->name);
     }
     people_free(people);
-    json_decref(both);
     return ok;
 }
 
@@ -116,12 +116,9 @@ static bool read_class(const struct term *term, const struct old_batch *batch,
 static bool copy_folder(const struct old_batch *batch, const char *name,
                         const char *to)
 {
-    char *from = text_of("%s/%s", batch->folder, name);
-    char *copy = text_of("%s/%s", to, name);
-    bool ok = folder_duplicate(from, copy);
-    free(copy);
-    free(from);
-    return ok;
+    OWNED char *from = text_of("%s/%s", batch->folder, name);
+    OWNED char *copy = text_of("%s/%s", to, name);
+    return folder_duplicate(from, copy);
 }
 
 bool import_batch(const struct term *term, const struct old_batch *batch)

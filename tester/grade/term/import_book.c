@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/class_list.h"
 #include "tester/grade/class/deadline.h"
 #include "tester/grade/class/given_table.h"
@@ -65,7 +66,7 @@ static void write_new_rows(const struct table *table, char delimiter,
 {
     bool is_first = json_object_size(listed) == 0;
     for (size_t row = is_first ? 0 : table->first; row < table->count; row++) {
-        json_t *identity = json_pack(
+        json_auto_t *identity = json_pack(
             "[o?]",
             row < table->first ? NULL : matching_identity(table, row, NULL));
         struct hash key = hash_json(identity);
@@ -73,7 +74,6 @@ static void write_new_rows(const struct table *table, char delimiter,
             write_row(json_array_get(table->rows, row), delimiter, to);
         }
         json_object_set_new(listed, key.text, json_true());
-        json_decref(identity);
     }
 }
 
@@ -93,9 +93,9 @@ static bool has_headings_of(const struct table *table,
 static bool write_joined(const struct table *books, size_t count,
                          const struct due *due, const char *path)
 {
-    char *text = NULL;
+    OWNED char *text = NULL;
     FILE *stream = text_stream(&text, NULL);
-    json_t *listed = json_object();
+    json_auto_t *listed = json_object();
     fputs(books[0].marked ? "\xef\xbb\xbf" : "", stream);
     for (size_t i = 0; i < count; i++) {
         if (has_headings_of(&books[i], &books[0], due)) {
@@ -104,10 +104,7 @@ static bool write_joined(const struct table *books, size_t count,
     }
     fclose(stream);
 
-    bool written = file_replace(path, bytes_of_text(text));
-    json_decref(listed);
-    free(text);
-    return written;
+    return file_replace(path, bytes_of_text(text));
 }
 
 /* ---- The record -----------------------------------------------------------*/
@@ -123,11 +120,10 @@ static void take_rows(json_t *deadline, const struct roster *roster,
         }
     }
 
-    char *heading =
+    OWNED char *heading =
         table_cell(&book->table, book->table.first - 1, book->column);
     json_object_set_new(deadline, "book",
                         json_pack("{s:s}", "column", heading));
-    free(heading);
 }
 
 static bool keep_book(const struct term *term, const struct old_batch *batch,
@@ -148,10 +144,9 @@ static bool keep_book(const struct term *term, const struct old_batch *batch,
         gradebook_read(book, &options, member_text(batch->report, "title")) &&
         class_list_merge(&records.roster, &book->table, (int)book->column);
     if (ok) {
-        char *folder = term_record_of(term, batch->due);
+        OWNED char *folder = term_record_of(term, batch->due);
         take_rows(deadline, &records.roster, book);
         ok = intake_keep_book(book, &options, folder, deadline);
-        free(folder);
     }
 
     records_free(&records);
@@ -182,19 +177,18 @@ bool import_book(const struct term *term, const struct due *due,
                  const struct old_batch *all, size_t count)
 {
     const struct old_batch *first = NULL;
-    struct table *books = NULL;
+    OWNED struct table *books = NULL;
     size_t book_count = 0;
     bool ok = true;
     for (const struct old_batch *at = all; ok && at < all + count; at++) {
-        char *path = at->due == due ? path_of_book(at) : NULL;
+        OWNED char *path = at->due == due ? path_of_book(at) : NULL;
         first = first || !path ? first : at;
         ok = path ? table_read(APPEND_TO(books, book_count), file_of(at, path),
                                HEADINGS_OF_PEOPLE)
                   : at->due != due || may_lack_book(at);
-        free(path);
     }
 
-    char *joined = text_of("%s/book of %s.csv", term->scratch, due->name);
+    OWNED char *joined = text_of("%s/book of %s.csv", term->scratch, due->name);
     forget_rows(due->recorded);
     ok = ok && (!first || (write_joined(books, book_count, due, joined) &&
                            keep_book(term, first, joined)));
@@ -202,7 +196,5 @@ bool import_book(const struct term *term, const struct due *due,
     for (size_t i = 0; i < book_count; i++) {
         table_free(&books[i]);
     }
-    free(books);
-    free(joined);
     return ok;
 }

@@ -2,6 +2,7 @@
  * Layer: tester/grade/term. See import_terms.h. */
 #include "tester/grade/term/import_terms.h"
 
+#include "base/owned.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/kept_rubric.h"
 #include "tester/grade/revision.h"
@@ -38,17 +39,14 @@ static json_t *seeds_of(const struct old_batch *batch)
          i < reports.count && (json_is_null(json_array_get(seeds, 0)) ||
                                json_is_null(json_array_get(seeds, 1)));
          i++) {
-        char *path = text_of("%s/%s/report.json", reports.path,
-                             reports.entries[i]->d_name);
-        json_t *report = file_json(path), *own = first_seeds_of(report);
+        OWNED char *path = text_of("%s/%s/report.json", reports.path,
+                                   reports.entries[i]->d_name);
+        json_auto_t *report = file_json(path), *own = first_seeds_of(report);
         for (size_t k = 0; k < 2; k++) {
             if (json_is_null(json_array_get(seeds, k))) {
                 json_array_set(seeds, k, json_array_get(own, k));
             }
         }
-        json_decref(own);
-        json_decref(report);
-        free(path);
     }
     listing_free(&reports);
     return seeds;
@@ -121,8 +119,8 @@ static json_t *rubric_from_course(const struct term *term,
 static bool keep_scenario(const struct old_batch *batch, const char *scenario,
                           const char *folder, const char *rubric)
 {
-    char *copy = kept_rubric_scenario(rubric, scenario);
-    char *found = old_batch_find(batch, scenario);
+    OWNED char *copy = kept_rubric_scenario(rubric, scenario);
+    OWNED char *found = old_batch_find(batch, scenario);
     found = found
                 ? found
                 : text_of("%s/../%s", batch->folder, text_base_name(scenario));
@@ -132,18 +130,16 @@ static bool keep_scenario(const struct old_batch *batch, const char *scenario,
               !file_read(found, SIZE_MAX, &content) ||
               file_write(folder, copy, content);
     bytes_free(&content);
-    free(found);
-    free(copy);
     return ok;
 }
 
 bool import_terms_rubric(const struct term *term, const struct old_batch *batch,
                          const char *folder)
 {
-    char *name =
+    OWNED char *name =
         text_of("rubrics/%s.json", member_text(batch->report, "rubric_hash"));
-    json_t *rubric = batch->rubric ? json_incref(batch->rubric)
-                                   : rubric_from_course(term, batch);
+    json_auto_t *rubric = batch->rubric ? json_incref(batch->rubric)
+                                        : rubric_from_course(term, batch);
     bool ok = rubric && file_format(folder, name, text_write_json, rubric);
 
     const json_t *part, *row;
@@ -155,7 +151,5 @@ bool import_terms_rubric(const struct term *term, const struct old_batch *batch,
         }
     }
 
-    json_decref(rubric);
-    free(name);
     return ok;
 }

@@ -2,6 +2,7 @@
  * Layer: tester/grade/term. See import_uploads.h. */
 #include "tester/grade/term/import_uploads.h"
 
+#include "base/owned.h"
 #include "tester/grade/class/download.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/resubmissions.h"
@@ -15,9 +16,9 @@
 
 static void add_hash(const struct old_batch *batch, struct student *student)
 {
-    char *path =
+    OWNED char *path =
         text_of("%s/reports/%s/report.json", batch->folder, student->name);
-    json_t *report = file_json(path);
+    json_auto_t *report = file_json(path);
     json_object_del(student->facts, "content");
     json_object_del(student->facts, "file");
     members_copy(student->facts, report,
@@ -25,8 +26,6 @@ static void add_hash(const struct old_batch *batch, struct student *student)
     if (!json_object_get(student->facts, "tag")) {
         tag_set(student, member_text(report, "sources_hash"));
     }
-    json_decref(report);
-    free(path);
 }
 
 /* The download may be a later deadline's by now. */
@@ -55,7 +54,7 @@ bool import_sources(const struct old_batch *batch, const struct due_terms *own,
                     struct roster *roster)
 {
     struct roster download = {.layout = LAYOUT_PLAIN};
-    char *path =
+    OWNED char *path =
         old_batch_find(batch, out_folder_option(batch->command, "--impl"));
     if (path &&
         download_read(&download, &(struct download){path, .quiet = true})) {
@@ -74,7 +73,6 @@ bool import_sources(const struct old_batch *batch, const struct due_terms *own,
     }
 
     roster_free(&download);
-    free(path);
     return ok;
 }
 

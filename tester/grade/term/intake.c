@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/batch.h"
 #include "tester/grade/class/deadline.h"
 #include "tester/grade/class/upload_tree.h"
@@ -21,27 +22,23 @@
 static struct hash hash_of_inputs(const struct term *term,
                                   const struct due *due)
 {
-    json_t *inputs = revision_definition(&term->course, due->lab);
+    json_auto_t *inputs = revision_definition(&term->course, due->lab);
     members_copy(inputs, term->course.top,
                  (const char *[]){"dates", "encoding", "columns", NULL});
 
     struct listing folder = listing_of(lab_xstrdup(due->uploads));
     for (int i = 0; i < folder.count; i++) {
-        char *name = name_tidy(folder.entries[i]->d_name);
-        char *path = text_of("%s/%s", folder.path, folder.entries[i]->d_name);
-        char *key = text_of("/%s", name);
+        OWNED char *name = name_tidy(folder.entries[i]->d_name);
+        OWNED char *path =
+            text_of("%s/%s", folder.path, folder.entries[i]->d_name);
+        OWNED char *key = text_of("/%s", name);
         if (!name_is_ignored(name)) {
             member_set_text(inputs, key, upload_tree_hash_all(path).text);
         }
-        free(key);
-        free(path);
-        free(name);
     }
     listing_free(&folder);
 
-    struct hash hash = hash_json(inputs);
-    json_decref(inputs);
-    return hash;
+    return hash_json(inputs);
 }
 
 static char *name_of_book(struct bytes content)
@@ -52,25 +49,20 @@ static char *name_of_book(struct bytes content)
 bool intake_has_book(const json_t *book, const char *folder)
 {
     struct bytes content;
-    char *path = text_of("%s/%s", folder, member_text(book, "file"));
-    char *name =
+    OWNED char *path = text_of("%s/%s", folder, member_text(book, "file"));
+    OWNED char *name =
         file_read(path, SIZE_MAX, &content) ? name_of_book(content) : NULL;
     bool has = name && member_is(book, "file", name);
     bytes_free(&content);
-    free(name);
-    free(path);
     return has;
 }
 
 bool intake_has_sources(const json_t *upload, const char *folder)
 {
-    char *sources = text_of("%s/" TERM_SOURCES, folder);
-    char *path = deadline_sources(upload, sources);
-    bool has = path[0] != '\0' &&
-               member_is(upload, "content", upload_tree_hash(path).text);
-    free(path);
-    free(sources);
-    return has;
+    OWNED char *sources = text_of("%s/" TERM_SOURCES, folder);
+    OWNED char *path = deadline_sources(upload, sources);
+    return path[0] != '\0' &&
+           member_is(upload, "content", upload_tree_hash(path).text);
 }
 
 static bool is_recorded(const struct term *term, const struct due *due,
@@ -79,14 +71,13 @@ static bool is_recorded(const struct term *term, const struct due *due,
     const char *name;
     json_t *upload, *uploads = json_object_get(due->recorded, "uploads");
     const json_t *book = json_object_get(due->recorded, "book");
-    char *folder = term_record_of(term, due);
+    OWNED char *folder = term_record_of(term, due);
     bool is = member_is(due->recorded, "inputs", inputs.text) &&
               (!book || intake_has_book(book, folder));
     json_object_foreach(uploads, name, upload)
     {
         is = is && intake_has_sources(upload, folder);
     }
-    free(folder);
     return is;
 }
 
@@ -114,12 +105,10 @@ const char *intake_column(const struct term *term, const struct due *due,
 
 bool intake_keep_sources(const struct student *student, const char *folder)
 {
-    char *copy = text_of("%s/" TERM_SOURCES "/%s", folder,
-                         member_text(student->facts, "content"));
-    bool kept = intake_has_sources(student->facts, folder) ||
-                upload_tree_copy(student->path, copy);
-    free(copy);
-    return kept;
+    OWNED char *copy = text_of("%s/" TERM_SOURCES "/%s", folder,
+                               member_text(student->facts, "content"));
+    return intake_has_sources(student->facts, folder) ||
+           upload_tree_copy(student->path, copy);
 }
 
 bool intake_keep_book(const struct gradebook *book,
@@ -133,7 +122,7 @@ bool intake_keep_book(const struct gradebook *book,
         return false;
     }
 
-    char *name = name_of_book(content);
+    OWNED char *name = name_of_book(content);
     json_t *kept =
         json_pack("{s:s, s:O*}", "file", name, "same_ids", table->same_ids);
     members_copy(kept, json_object_get(deadline, "book"),
@@ -146,7 +135,6 @@ bool intake_keep_book(const struct gradebook *book,
 
     bool written = file_write(folder, name, content);
     bytes_free(&content);
-    free(name);
     return written;
 }
 
@@ -154,7 +142,7 @@ static bool keep_files(const struct term *term, const struct due *due,
                        const struct records *records,
                        const struct options *options, json_t *deadline)
 {
-    char *folder = term_store_of(term, due);
+    OWNED char *folder = term_store_of(term, due);
     bool ok = true;
     for (size_t i = 0; ok && i < records->roster.student_count; i++) {
         ok = !*interrupt_watch() &&
@@ -164,7 +152,6 @@ static bool keep_files(const struct term *term, const struct due *due,
     if (records->book.table.path) {
         ok = ok && intake_keep_book(&records->book, options, folder, deadline);
     }
-    free(folder);
     return ok;
 }
 
@@ -228,7 +215,7 @@ static bool take_in(const struct term *term, const struct due *due)
     own.terms.options.grade.column = intake_column(term, due, due->recorded);
     ok = ok && uploads_read(&uploads, term, due, &records.roster);
 
-    json_t *deadline =
+    json_auto_t *deadline =
         ok ? supply_sources(due, &uploads, &records, &own.terms) : NULL;
     if (ok && !deadline &&
         batch_is_of_lab(&own.terms, &records.roster, due->uploads) &&
@@ -242,7 +229,6 @@ static bool take_in(const struct term *term, const struct due *due)
          keep_files(term, due, &records, &own.terms.options, deadline) &&
          term_hand_over(term, due, STEP_INTAKE, deadline);
 
-    json_decref(deadline);
     records_free(&records);
     uploads_free(&uploads);
     due_terms_close(&own);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/grade/class/batch.h"
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/class/review.h"
@@ -121,7 +122,7 @@ static void add_hashes(json_t *deadline, const json_t *graded)
 /* This one file makes a new download, rubric or program the deadline's. */
 static bool record(const struct due_class *class)
 {
-    json_t *deadline = json_deep_copy(class->deadline);
+    json_auto_t *deadline = json_deep_copy(class->deadline);
     add_hashes(deadline, class->records.deadline);
 
     /* Until it is run again, a converted deadline keeps the rubric of 0.10. */
@@ -132,18 +133,16 @@ static bool record(const struct due_class *class)
         json_object_set_new(deadline, "tests", due_terms_tests(&class->own));
     }
 
-    bool ok = json_equal(deadline, class->due->recorded) ||
-              deadline_file_write(class->own.out, TERM_DEADLINE, deadline);
-    json_decref(deadline);
-    return ok;
+    return json_equal(deadline, class->due->recorded) ||
+           deadline_file_write(class->own.out, TERM_DEADLINE, deadline);
 }
 
 static void say_what_is_pinned(const struct due_class *class)
 {
     const json_t *grader = json_object_get(class->due->recorded, "grader");
     const char *compiler = member_text(grader, "cc");
-    char *folder = text_for_shell(class->term->course.folder);
-    char *name = text_for_shell(class->due->name);
+    OWNED char *folder = text_for_shell(class->term->course.folder);
+    OWNED char *name = text_for_shell(class->due->name);
     printf(
         "%s was graded by %s (%s%s%s), and keeps those tests and results; to "
         "run the course's present tests, type: raftlab term %s --rerun %s\n",
@@ -152,8 +151,6 @@ static void say_what_is_pinned(const struct due_class *class)
                                                            : "another program",
         member_text(grader, "program"), compiler[0] ? " with " : "", compiler,
         folder, name);
-    free(name);
-    free(folder);
 }
 
 /* ---- Grading --------------------------------------------------------------*/
@@ -197,10 +194,9 @@ static void list_withheld_sums(const struct tally *tally)
     for (size_t i = 0; i < tally->count; i++) {
         const struct result *result = &tally->results[i];
         if (result->gap[0] != '\0' && !result->is_excused) {
-            char *label = tally_label(tally, i);
+            OWNED char *label = tally_label(tally, i);
             remark(REMARK_NO_SUM, NULL, "the sum of %s is withheld: %s", label,
                    result->gap);
-            free(label);
         }
     }
 }
@@ -285,7 +281,7 @@ static bool grade_class(struct lab *lab, size_t page)
     printf("%s%s:\n", page > 0 ? "\n" : "", class->due->name);
     fflush(stdout);
 
-    char *out = publish_folder(lab->term, class->due);
+    OWNED char *out = publish_folder(lab->term, class->due);
     struct batch batch = {&class->own.terms,
                           &class->records,
                           out,
@@ -302,7 +298,6 @@ static bool grade_class(struct lab *lab, size_t page)
                                       : publish_scores(lab, page, &batch);
     }
     batch_free(&batch);
-    free(out);
     return ok;
 }
 

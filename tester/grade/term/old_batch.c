@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/relocation.h"
 #include "tester/grade/class/results.h"
@@ -26,10 +27,8 @@ bool old_batch_has_extensions(const struct old_batch *batch)
 
 struct hash old_batch_mark(const char *folder)
 {
-    char *path = text_of("%s/grades.csv", folder);
-    struct hash hash = hash_file_or_empty(path);
-    free(path);
-    return hash;
+    OWNED char *path = text_of("%s/grades.csv", folder);
+    return hash_file_or_empty(path);
 }
 
 char *old_batch_find(const struct old_batch *batch, const char *path)

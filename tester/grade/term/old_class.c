@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/matching.h"
@@ -50,7 +51,7 @@ static void add_times_of_parts(const struct import *import,
 {
     char *path =
         text_of("%s/reports/%s/report.json", import->batch->folder, submission);
-    json_t *report = file_json(path);
+    json_auto_t *report = file_json(path);
     free(path);
 
     const json_t *part;
@@ -62,12 +63,11 @@ static void add_times_of_parts(const struct import *import,
             standing_set(upload, "submitted", member_text(part, "name"), when);
         }
     }
-    json_decref(report);
 }
 
 static bool add_time(const struct import *import, json_t *upload)
 {
-    char *cell = cell_under(import, "submitted");
+    OWNED char *cell = cell_under(import, "submitted");
     time_t when = STANDING_ON_TIME;
     const char *flaw =
         is_filled(cell) && strcasecmp(cell, "on time") != 0
@@ -78,7 +78,6 @@ static bool add_time(const struct import *import, json_t *upload)
     } else if (is_filled(cell)) {
         standing_set(upload, "submitted", "", when);
     }
-    free(cell);
     return !flaw;
 }
 
@@ -185,7 +184,8 @@ static void add_people(const struct import *import, const char *submission,
 {
     json_t *people = json_object_get(import->deadline, "people");
     json_t *uploads = json_object_get(import->deadline, "uploads");
-    json_t *names = list_under(import, "name"), *ids = list_under(import, "id");
+    json_auto_t *names = list_under(import, "name"),
+                *ids = list_under(import, "id");
     bool is_missing = !json_object_get(upload, "status");
     size_t count = json_array_size(names);
     bool has_one = is_missing || json_array_size(ids) > 0 ||
@@ -200,7 +200,7 @@ static void add_people(const struct import *import, const char *submission,
         const char *id = json_array_size(ids) == count || count == 0
                              ? json_string_value(json_array_get(ids, i))
                              : NULL;
-        json_t *person =
+        json_auto_t *person =
             person_of(import, name ? name : submission, id ? id : "");
         if (is_missing) {
             json_object_set(person, "own", upload);
@@ -210,10 +210,7 @@ static void add_people(const struct import *import, const char *submission,
         if (!has_person(people, person)) { /* a member may have a second row */
             insert_person(people, person);
         }
-        json_decref(person);
     }
-    json_decref(ids);
-    json_decref(names);
 }
 
 static bool read_rows(struct import *import)
@@ -221,8 +218,8 @@ static bool read_rows(struct import *import)
     bool ok = true;
     for (import->row = import->table.first;
          ok && import->row < import->table.count; import->row++) {
-        char *submission = cell_under(import, "submission");
-        json_t *upload = NULL;
+        OWNED char *submission = cell_under(import, "submission");
+        json_auto_t *upload = NULL;
         if (is_filled(submission)) {
             upload = upload_of(import, submission);
             ok = upload != NULL;
@@ -230,8 +227,6 @@ static bool read_rows(struct import *import)
         if (upload) {
             add_people(import, submission, upload);
         }
-        json_decref(upload);
-        free(submission);
     }
     return ok;
 }
@@ -245,23 +240,21 @@ static bool read_book(struct import *import)
         return true;
     }
 
-    char *path = text_of("%s/" OUT_BOOK, folder);
+    OWNED char *path = text_of("%s/" OUT_BOOK, folder);
     struct table book;
     bool ok =
         table_read(&book, (struct table_file){.path = path, .is_old = true},
                    HEADINGS_OF_PEOPLE);
     import->book = json_object();
     for (size_t row = book.first; ok && row < book.count; row++) {
-        json_t *identity = matching_identity(&book, row, NULL);
+        json_auto_t *identity = matching_identity(&book, row, NULL);
         const char *id = json_string_value(member_at(identity, "ids", 0));
         if (id) {
             json_object_set(import->book, id, identity);
         }
-        json_decref(identity);
     }
 
     table_free(&book);
-    free(path);
     return ok;
 }
 
@@ -270,23 +263,21 @@ static void add_shown_ids(json_t *recorded, const json_t *listed)
 {
     json_t *person, *by_key = json_object();
     for (size_t i = 0; (person = member_at(listed, "people", i)); i++) {
-        char *key = text_of("%s/%s", member_text(person, "submission"),
-                            member_text(person, "name"));
+        OWNED char *key = text_of("%s/%s", member_text(person, "submission"),
+                                  member_text(person, "name"));
         json_object_update_missing_new(by_key, json_pack("{s:[]}", key));
         json_array_append(json_object_get(by_key, key), person);
-        free(key);
     }
 
     for (size_t i = 0; (person = member_at(recorded, "people", i)); i++) {
-        char *key = text_of("%s/%s", member_text(person, "submission"),
-                            member_text(person, "name"));
+        OWNED char *key = text_of("%s/%s", member_text(person, "submission"),
+                                  member_text(person, "name"));
         json_t *namesakes = json_object_get(by_key, key);
         if (!member_flag(person, "is_team")) {
             members_copy(person, json_array_get(namesakes, 0),
                          (const char *[]){"id", NULL});
             json_array_remove(namesakes, 0);
         }
-        free(key);
     }
     json_decref(by_key);
 }
@@ -296,8 +287,9 @@ static void add_shown_ids(json_t *recorded, const json_t *listed)
 static bool is_intact(const struct old_batch *batch, const char *submission,
                       const char *name, bool is_needed)
 {
-    char *path = text_of("%s/reports/%s/%s", batch->folder, submission, name);
-    json_t *report = file_json(path);
+    OWNED char *path =
+        text_of("%s/reports/%s/%s", batch->folder, submission, name);
+    json_auto_t *report = file_json(path);
     bool is = report || (!is_needed && access(path, F_OK) != 0);
     if (!is) {
         complain("%s is missing or damaged; restore it, or grade that batch "
@@ -305,8 +297,6 @@ static bool is_intact(const struct old_batch *batch, const char *submission,
                  path);
     }
 
-    json_decref(report);
-    free(path);
     return is;
 }
 
@@ -375,7 +365,7 @@ static json_t *listed_class(const struct old_batch *batch)
 {
     struct import import = {
         batch, .deadline = json_pack("{s:{}, s:[]}", "uploads", "people")};
-    char *path = text_of("%s/grades.csv", batch->folder);
+    OWNED char *path = text_of("%s/grades.csv", batch->folder);
     bool ok =
         table_read(&import.table, (struct table_file){path, .is_old = true},
                    HEADINGS_OF_PEOPLE);
@@ -390,7 +380,6 @@ static json_t *listed_class(const struct old_batch *batch)
     table_free(&import.table);
     json_decref(import.book);
     json_decref(import.deadline);
-    free(path);
     return class;
 }
 

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/outputs.h"
 #include "tester/grade/class/resubmissions.h"
@@ -45,8 +46,8 @@ static json_t *swap_seen(const struct holder *holder, const char *subject,
                          const json_t *value)
 {
     const char *name = member_text(holder->deadline, "name");
-    char *key = text_of("%s\n%s", holder->key, subject);
-    json_t *seen = json_incref(json_object_get(holder->seen, key));
+    OWNED char *key = text_of("%s\n%s", holder->key, subject);
+    json_auto_t *seen = json_incref(json_object_get(holder->seen, key));
     json_t *before = member_is(seen, "deadline", name)
                          ? NULL
                          : json_incref(json_object_get(seen, "value"));
@@ -54,20 +55,15 @@ static json_t *swap_seen(const struct holder *holder, const char *subject,
     json_object_set_new(
         holder->seen, key,
         json_pack("{s:s, s:O}", "deadline", name, "value", value));
-    json_decref(seen);
-    free(key);
     return before;
 }
 
 static bool is_repeated(const struct holder *holder, const char *member,
                         const char *part, const json_t *value)
 {
-    char *subject = text_of("%s\n%s", member, part);
-    json_t *before = swap_seen(holder, subject, value);
-    bool is = json_equal(before, value);
-    json_decref(before);
-    free(subject);
-    return is;
+    OWNED char *subject = text_of("%s\n%s", member, part);
+    json_auto_t *before = swap_seen(holder, subject, value);
+    return json_equal(before, value);
 }
 
 static void move_extensions(const struct holder *holder, const char *member)
@@ -98,9 +94,11 @@ static void move_extensions(const struct holder *holder, const char *member)
  * replaced the earlier one. False: this one adds nothing. */
 static bool subtract_earlier(const struct holder *holder, json_t *row)
 {
-    char *subject = text_of("correction\n%s\n%s", member_text(row, "part"),
-                            member_text(row, "reason"));
-    json_t *own = json_copy(row), *before = swap_seen(holder, subject, own);
+    OWNED char *subject =
+        text_of("correction\n%s\n%s", member_text(row, "part"),
+                member_text(row, "reason"));
+    json_auto_t *own = json_copy(row),
+                *before = swap_seen(holder, subject, own);
     bool is_new = !json_equal(before, own);
     if (json_object_get(row, "points") && json_object_get(before, "points")) {
         member_set_number(row, "points",
@@ -108,9 +106,6 @@ static bool subtract_earlier(const struct holder *holder, json_t *row)
                                          member_number(before, "points")));
     }
 
-    json_decref(before);
-    json_decref(own);
-    free(subject);
     return is_new;
 }
 

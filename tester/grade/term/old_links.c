@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/class/relocation.h"
 #include "tester/util/append.h"
@@ -69,9 +70,8 @@ static bool was_written_there(const struct link *link,
 {
     struct places places = relocation_places(link->from->command,
                                              link->from->folder, link->folder);
-    char *path = tidied(places.old);
+    OWNED char *path = tidied(places.old);
     bool was = member_is(batch->command, "out", path);
-    free(path);
     free(places.moved);
     free(places.old);
     return was;
@@ -80,11 +80,9 @@ static bool was_written_there(const struct link *link,
 /* This holds for a copy too, and if it was renamed before the link was made. */
 static bool lies_there(const struct link *link, const struct old_batch *batch)
 {
-    char *folder = old_batch_find(link->from, link->folder);
-    bool does = folder && strcmp(old_batch_mark(folder).text,
-                                 old_batch_mark(batch->folder).text) == 0;
-    free(folder);
-    return does;
+    OWNED char *folder = old_batch_find(link->from, link->folder);
+    return folder && strcmp(old_batch_mark(folder).text,
+                            old_batch_mark(batch->folder).text) == 0;
 }
 
 /* Several batches may have been written to one path, and renamed in turn. So
@@ -130,13 +128,12 @@ static struct due *due_by_links(const struct term *term,
     struct due *latest = NULL;
     for (const struct link *at = links->at; at < links->at + links->count;
          at++) {
-        char *name = text_of("%s-%s", one->to->due->lab, at->part);
+        OWNED char *name = text_of("%s-%s", one->to->due->lab, at->part);
         struct due *due = term_find(term, name);
         if (at->from == one->from && at->to == one->to && due &&
             (!latest || due > latest)) {
             latest = due;
         }
-        free(name);
     }
     return latest;
 }

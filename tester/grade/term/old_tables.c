@@ -4,6 +4,7 @@
 
 #include <fnmatch.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/corrections.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/out_folder.h"
@@ -20,7 +21,7 @@ static bool read_worksheet(const struct staff_tables *tables, const char *path)
         staff_tables_is_worksheet(&table);
     table_free(&table);
 
-    json_t *times = json_array();
+    json_auto_t *times = json_array();
     for (size_t i = 0; i < roster->student_count; i++) {
         json_array_append_new(times,
                               json_deep_copy(roster->students[i]->standing));
@@ -30,7 +31,6 @@ static bool read_worksheet(const struct staff_tables *tables, const char *path)
         members_copy(roster->students[i]->standing, json_array_get(times, i),
                      (const char *[]){"submitted", NULL});
     }
-    json_decref(times);
     return ok;
 }
 
@@ -56,8 +56,8 @@ static bool find_table(const struct old_batch *batch, const char *option,
 static bool read_extensions(const struct old_batch *batch,
                             struct staff_tables tables)
 {
-    char *extensions = NULL;
-    char *times =
+    OWNED char *extensions = NULL;
+    OWNED char *times =
         old_batch_find(batch, out_folder_option(batch->command, "--submitted"));
     bool ok = find_table(batch, "--extensions", &extensions);
 
@@ -70,15 +70,13 @@ static bool read_extensions(const struct old_batch *batch,
          (!times || text_ends_with(times, ".json") ||
           read_worksheet(&tables, times));
 
-    free(times);
-    free(extensions);
     return ok;
 }
 
 static bool read_corrections(const struct old_batch *batch,
                              struct staff_tables tables)
 {
-    char *path = text_of("%s/" OUT_CORRECTIONS, batch->folder);
+    OWNED char *path = text_of("%s/" OUT_CORRECTIONS, batch->folder);
     bool has_copy = out_folder_has_corrections(batch->folder);
     bool is_lost =
         !has_copy && out_folder_option(batch->command, "--corrections");
@@ -92,9 +90,7 @@ static bool read_corrections(const struct old_batch *batch,
     options.grade.old_tables = (const char *[]){path, NULL};
     options.grade.corrections = (struct decision_files){{path}, has_copy};
     tables.options = &options;
-    bool ok = !is_lost && corrections_read(&tables);
-    free(path);
-    return ok;
+    return !is_lost && corrections_read(&tables);
 }
 
 bool old_tables_read(const struct old_batch *batch, struct staff_tables tables)

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/remarks.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
@@ -103,7 +104,7 @@ void owners_remark_on_rest(const struct term *term, const struct due *due,
 {
     struct word_list folders = folders_of(term, due->lab), parts = {NULL, 0};
     bool awaits_listed_part = false, has_listed_part = false;
-    char *names = NULL;
+    OWNED char *names = NULL;
     for (const struct item *item = lab->items; item < lab->items + lab->count;
          item++) {
         const struct item *home = due_home(lab, item, folders);
@@ -122,7 +123,6 @@ void owners_remark_on_rest(const struct term *term, const struct due *due,
                "%s/" COURSE_UPLOADS " would grade them",
                names, due->lab, term->course.folder);
     }
-    free(names);
     free(parts.at);
     free(folders.at);
 }

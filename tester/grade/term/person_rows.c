@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/grade/class/download.h"
 #include "tester/grade/class/feedback_zip.h"
 #include "tester/grade/class/matching.h"
@@ -78,34 +79,30 @@ static void add_remainders(json_t *row, double max_score)
     /* The note already has the reasons for corrections and for the cap. */
     if (json_object_get(row, "points") &&
         member_number(row, "points") != max_score) {
-        char *reason =
+        OWNED char *reason =
             text_of("scaled from %.9g points, because some tests are "
                     "not in the total",
                     member_number(row, "points"));
         summary_add_item(row, "note", reason);
-        free(reason);
     }
 }
 
 /* `taken` is the set of the names so far, without case. */
 static char *name_of_feedback(const struct person *person, json_t *taken)
 {
-    char *label = text_of("%.100s%s%.60s", person->name,
-                          person->id[0] ? "_" : "", person->id);
+    OWNED char *label = text_of("%.100s%s%.60s", person->name,
+                                person->id[0] ? "_" : "", person->id);
     for (char *at = label; (at = strpbrk(at, "/\\.:*?\"<>|")) != NULL;) {
         *at = '_';
     }
-    char *plain = download_plain_name(label), *folded = matching_folded(plain);
+    OWNED char *plain = download_plain_name(label),
+               *folded = matching_folded(plain);
     double count = member_number(taken, folded) + 1;
     member_set_number(taken, folded, count);
 
-    char *name = count > 1 || plain[0] == '\0'
-                     ? text_of("%s.%.0f", plain[0] ? plain : "_", count)
-                     : lab_xstrdup(plain);
-    free(folded);
-    free(plain);
-    free(label);
-    return name;
+    return count > 1 || plain[0] == '\0'
+               ? text_of("%s.%.0f", plain[0] ? plain : "_", count)
+               : lab_xstrdup(plain);
 }
 
 /* Canvas attaches feedback to an upload, and shows it to the whole team. */
@@ -214,19 +211,17 @@ static bool write_feedback(const struct batch *batch,
 bool person_rows_write_feedback(const struct batch *batch)
 {
     const struct roster *roster = &batch->records->roster;
-    char *all = text_of("%s/" OUT_PEOPLE, batch->out);
+    OWNED char *all = text_of("%s/" OUT_PEOPLE, batch->out);
     remove_folder(all);
 
     bool ok = true;
     for (size_t i = 0; ok && i < roster->people_count; i++) {
         const struct person *person = roster->people[i];
         if (person->feedback) {
-            char *folder = text_of("%s/%s", all, person->feedback);
+            OWNED char *folder = text_of("%s/%s", all, person->feedback);
             ok = write_feedback(batch, person, folder);
-            free(folder);
         }
     }
-    free(all);
     return ok;
 }
 
@@ -236,10 +231,9 @@ bool person_rows_have_feedback(const struct batch *batch)
     bool have = true;
     for (size_t i = 0; have && i < roster->people_count; i++) {
         if (roster->people[i]->feedback) {
-            char *name = text_of(OUT_PEOPLE "/%s/feedback.txt",
-                                 roster->people[i]->feedback);
+            OWNED char *name = text_of(OUT_PEOPLE "/%s/feedback.txt",
+                                       roster->people[i]->feedback);
             have = file_exists(batch->out, name);
-            free(name);
         }
     }
     return have;

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/grade/class/gradebook_file.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/grade_folder.h"
@@ -48,7 +49,7 @@ bool publish_is_possible(const struct term *term)
 {
     bool is = true;
     for (size_t i = 0; is && i < term->count; i++) {
-        char *folder = publish_folder(term, &term->dues[i]);
+        OWNED char *folder = publish_folder(term, &term->dues[i]);
         is = !due_is_graded(&term->dues[i]) || is_ours(folder) ||
              !has_visible_entry(folder);
         if (!is) {
@@ -56,7 +57,6 @@ bool publish_is_possible(const struct term *term)
                      "own; move that folder out of the course",
                      folder);
         }
-        free(folder);
     }
     return is;
 }
@@ -65,12 +65,9 @@ bool publish_is_possible(const struct term *term)
 
 static bool is_mirrored(const char *from, const char *to)
 {
-    char *original = text_of("%s/" GRADE_REPORT, from);
-    char *copy = text_of("%s/" GRADE_REPORT, to);
-    bool is = file_is_same(original, copy) && file_exists(to, GRADE_FEEDBACK);
-    free(copy);
-    free(original);
-    return is;
+    OWNED char *original = text_of("%s/" GRADE_REPORT, from);
+    OWNED char *copy = text_of("%s/" GRADE_REPORT, to);
+    return file_is_same(original, copy) && file_exists(to, GRADE_FEEDBACK);
 }
 
 /* The names of the folders in OUT/reports that are missing, old or left over.
@@ -81,14 +78,12 @@ static json_t *stale_reports(const struct batch *batch, bool is_whole)
     json_t *names = json_array();
     for (size_t i = 0; i < roster->student_count; i++) {
         const char *name = roster->students[i]->name;
-        char *from =
+        OWNED char *from =
             text_of("%s/reports/%s", batch->terms->options.grade.out, name);
-        char *to = text_of("%s/reports/%s", batch->out, name);
+        OWNED char *to = text_of("%s/reports/%s", batch->out, name);
         if (!is_whole || !is_mirrored(from, to)) {
             json_array_append_new(names, json_string(name));
         }
-        free(to);
-        free(from);
     }
 
     struct listing folder = listing_of(text_of("%s/reports", batch->out));
@@ -107,13 +102,11 @@ static bool mirror(const struct batch *batch, const json_t *names)
     bool ok = true;
     for (size_t i = 0; ok && i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
-        char *from =
+        OWNED char *from =
             text_of("%s/reports/%s", batch->terms->options.grade.out, name);
-        char *to = text_of("%s/reports/%s", batch->out, name);
+        OWNED char *to = text_of("%s/reports/%s", batch->out, name);
         remove_folder(to);
         ok = folder_duplicate(from, to);
-        free(to);
-        free(from);
     }
     return ok;
 }
@@ -129,17 +122,15 @@ static struct hash hash_of_content(const struct batch *batch, struct bytes book)
         json_object_del(row, "again");
     }
 
-    json_t *content = json_pack("[O, s, s]", batch->class, digest_of(book).hex,
-                                batch->terms->build);
+    json_auto_t *content = json_pack("[O, s, s]", batch->class,
+                                     digest_of(book).hex, batch->terms->build);
     for (size_t i = 0; (remark = json_array_get(remarks_all(), i)); i++) {
         if (!member_is(remark, "topic", TOPIC_CHANGE)) {
             json_array_append(content, remark);
         }
     }
 
-    struct hash hash = hash_json(content);
-    json_decref(content);
-    return hash;
+    return hash_json(content);
 }
 
 /* The caller frees it. */
@@ -147,9 +138,8 @@ static char *stamp_of(const char *folder, struct hash content)
 {
     char *stamp = text_of("%s\n", content.text);
     for (const char *const *name = outputs; *name; name++) {
-        char *path = text_of("%s/%s", folder, *name);
+        OWNED char *path = text_of("%s/%s", folder, *name);
         text_add(&stamp, "%s\n", hash_file_or_empty(path).text);
-        free(path);
     }
     return stamp;
 }
@@ -172,10 +162,8 @@ static bool write_all(struct batch *batch, const json_t *stale,
         return false;
     }
 
-    char *stamp = stamp_of(out, content);
-    bool written = file_write(out, STAMP, bytes_of_text(stamp));
-    free(stamp);
-    return written;
+    OWNED char *stamp = stamp_of(out, content);
+    return file_write(out, STAMP, bytes_of_text(stamp));
 }
 
 bool publish(struct batch *batch)
@@ -186,20 +174,17 @@ bool publish(struct batch *batch)
     struct hash content = hash_of_content(batch, text);
 
     struct bytes old;
-    char *path = text_of("%s/" STAMP, batch->out);
-    char *stamp = stamp_of(batch->out, content);
+    OWNED char *path = text_of("%s/" STAMP, batch->out);
+    OWNED char *stamp = stamp_of(batch->out, content);
     bool is_whole = file_read(path, SIZE_MAX, &old) && old.size > 0;
-    json_t *stale = stale_reports(batch, is_whole);
+    json_auto_t *stale = stale_reports(batch, is_whole);
 
     bool ok =
         (is_whole && bytes_equal(old, bytes_of_text(stamp)) &&
          json_array_size(stale) == 0 && person_rows_have_feedback(batch)) ||
         write_all(batch, stale, text, content);
 
-    json_decref(stale);
     bytes_free(&old);
-    free(stamp);
-    free(path);
     bytes_free(&text);
     return ok;
 }
@@ -207,13 +192,12 @@ bool publish(struct batch *batch)
 void publish_withdraw_others(const struct term *term)
 {
     for (size_t i = 0; i < term->count; i++) {
-        char *folder = publish_folder(term, &term->dues[i]);
+        OWNED char *folder = publish_folder(term, &term->dues[i]);
         if (!due_is_graded(&term->dues[i]) && is_ours(folder)) {
             printf(
                 "%s has neither uploads nor a record now, so %s is removed\n",
                 term->dues[i].name, folder);
             remove_folder(folder);
         }
-        free(folder);
     }
 }

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/grade/class/deadline.h"
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/class/people.h"
@@ -193,17 +194,16 @@ static size_t match_unchanged(const struct tally *now, const struct tally *old,
 {
     json_auto_t *numbers = json_object();
     for (size_t i = 0; i < old->count; i++) {
-        char *key = key_of(tally_entry(old, i));
+        OWNED char *key = key_of(tally_entry(old, i));
         json_object_set_new(numbers, key,
                             json_object_get(numbers, key)
                                 ? json_null()
                                 : json_integer((json_int_t)i));
-        free(key);
     }
 
     size_t left = 0;
     for (size_t i = 0; i < now->count; i++) {
-        char *key = key_of(tally_entry(now, i));
+        OWNED char *key = key_of(tally_entry(now, i));
         const json_t *number = json_object_get(numbers, key);
         size_t then = (size_t)json_integer_value(number);
         if (json_is_integer(number) && !is_taken[then]) {
@@ -211,7 +211,6 @@ static size_t match_unchanged(const struct tally *now, const struct tally *old,
             is_taken[then] = true;
         }
         left += !matches[i];
-        free(key);
     }
     return left;
 }
@@ -220,7 +219,7 @@ const struct result **tally_match(const struct tally *now,
                                   const struct tally *old)
 {
     const struct result **matches = lab_xcalloc(now->count + 1, sizeof(void *));
-    bool *is_taken = lab_xcalloc(old->count + 1, sizeof(bool));
+    OWNED bool *is_taken = lab_xcalloc(old->count + 1, sizeof(bool));
 
     /* A new list of the class may give the others new names or ids. */
     if (match_unchanged(now, old, matches, is_taken) > 0 && old->count > 0) {
@@ -238,6 +237,5 @@ const struct result **tally_match(const struct tally *now,
         people_free(people);
     }
 
-    free(is_taken);
     return matches;
 }

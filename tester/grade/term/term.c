@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/grade/class/deadline_file.h"
 #include "tester/grade/term/conversion.h"
 #include "tester/run/intake/names.h"
@@ -18,14 +19,13 @@
 
 static void add_dues(struct term *term, const char *lab)
 {
-    json_t *parts = course_part_names(&term->course, lab);
+    json_auto_t *parts = course_part_names(&term->course, lab);
     for (size_t i = 0; i < json_array_size(parts); i++) {
         const char *part = json_string_value(json_array_get(parts, i));
         *APPEND_TO(term->dues, term->count) =
             (struct due){.lab = lab, .part = lab_xstrdup(part)};
     }
     *APPEND_TO(term->dues, term->count) = (struct due){.lab = lab};
-    json_decref(parts);
 }
 
 static const char *word_of(const struct due *due)
@@ -45,13 +45,10 @@ static bool owns_word(const struct term *term, const struct due *due)
         return true;
     }
 
-    char *folder = text_of("%s/%s", term->record, due->part);
-    json_t *recorded = deadline_file_read(folder, TERM_DEADLINE, NULL);
-    bool owns = member_is(recorded, "lab", due->lab) &&
-                !json_object_get(term->course.labs, due->part);
-    json_decref(recorded);
-    free(folder);
-    return owns;
+    OWNED char *folder = text_of("%s/%s", term->record, due->part);
+    json_auto_t *recorded = deadline_file_read(folder, TERM_DEADLINE, NULL);
+    return member_is(recorded, "lab", due->lab) &&
+           !json_object_get(term->course.labs, due->part);
 }
 
 static void find_dues(struct term *term)
@@ -137,10 +134,8 @@ bool term_has_sums(const struct term *term)
 
 static bool is_litter(const char *entry)
 {
-    char *name = name_tidy(entry);
-    bool is = name_is_ignored(name);
-    free(name);
-    return is;
+    OWNED char *name = name_tidy(entry);
+    return name_is_ignored(name);
 }
 
 /* The staff may make a folder before its deadline. */
@@ -160,9 +155,8 @@ static bool add_uploads(struct term *term, const char *path, const char *name)
     struct stat about;
     struct due *due = term_find(term, name);
     if (!due || stat(path, &about) != 0 || !S_ISDIR(about.st_mode)) {
-        char *advice = term_names_advice(term);
+        OWNED char *advice = term_names_advice(term);
         complain("%s is not the folder of a deadline; %s", path, advice);
-        free(advice);
         return false;
     }
     if (is_empty(path)) {
@@ -181,9 +175,8 @@ static bool add_uploads(struct term *term, const char *path, const char *name)
 
 static json_t *announced(const struct term *term, const char *name)
 {
-    char *path = text_of("%s/" TERM_SCORES, term->record);
+    OWNED char *path = text_of("%s/" TERM_SCORES, term->record);
     json_auto_t *scores = file_json(path);
-    free(path);
     return json_incref(
         json_object_get(json_object_get(scores, "deadlines"), name));
 }
@@ -246,9 +239,8 @@ static bool add_each(struct term *term, char *path,
 
     for (int i = 0; ok && i < folder.count; i++) {
         const char *name = folder.entries[i]->d_name;
-        char *entry = text_of("%s/%s", path, name);
+        OWNED char *entry = text_of("%s/%s", path, name);
         ok = is_litter(name) || add(term, entry, name);
-        free(entry);
     }
     listing_free(&folder);
     return ok;
@@ -318,19 +310,14 @@ char *term_store_of(const struct term *term, const struct due *due)
 bool term_hand_over(const struct term *term, const struct due *due,
                     const char *step, const json_t *result)
 {
-    char *name = text_of("%s/%s.json", step, due->name);
-    char *text = json_dumps(result, JSON_COMPACT);
-    bool written = file_write(term->scratch, name, bytes_of_text(text));
-    free(text);
-    free(name);
-    return written;
+    OWNED char *name = text_of("%s/%s.json", step, due->name);
+    OWNED char *text = json_dumps(result, JSON_COMPACT);
+    return file_write(term->scratch, name, bytes_of_text(text));
 }
 
 json_t *term_take_over(const struct term *term, const struct due *due,
                        const char *step)
 {
-    char *path = text_of("%s/%s/%s.json", term->scratch, step, due->name);
-    json_t *result = file_json(path);
-    free(path);
-    return result;
+    OWNED char *path = text_of("%s/%s/%s.json", term->scratch, step, due->name);
+    return file_json(path);
 }

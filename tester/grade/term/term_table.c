@@ -2,6 +2,7 @@
  * Layer: tester/grade/term. See term_table.h. */
 #include "tester/grade/term/term_table.h"
 
+#include "base/owned.h"
 #include "tester/grade/class/outputs.h"
 #include "tester/grade/class/summary.h"
 #include "tester/grade/standing.h"
@@ -40,9 +41,8 @@ static struct span span_from(const struct scorebook *scorebook, size_t first)
 
 static void write_heading(const char *lab, const char *what, FILE *to)
 {
-    char *heading = text_of("%s %s", lab, what);
+    OWNED char *heading = text_of("%s %s", lab, what);
     outputs_field(heading, ",", to);
-    free(heading);
 }
 
 static void write_headings(const struct scorebook *scorebook, struct span span,
@@ -146,13 +146,12 @@ static void write_table(const struct scorebook *scorebook,
                 continue;
             }
 
-            char *note = NULL;
+            OWNED char *note = NULL;
             write_person(scorebook, who, to);
             for (size_t i = 0; i < labs; i++) {
                 write_lab(scorebook, spans[i], who, &note, to);
             }
             outputs_field(note ? note : "", "\r\n", to);
-            free(note);
         }
     }
 }
@@ -162,20 +161,18 @@ bool term_table_write(const struct term *term)
     struct scorebook scorebook = scorebook_open(term, STEP_RESULTS);
     scorebook_join(&scorebook, NULL);
 
-    struct span *spans = NULL;
+    OWNED struct span *spans = NULL;
     size_t labs = 0;
     for (size_t page = 0; page < scorebook.count; page = spans[labs - 1].end) {
         *APPEND_TO(spans, labs) = span_from(&scorebook, page);
     }
 
-    char *text = NULL;
+    OWNED char *text = NULL;
     FILE *stream = text_stream(&text, NULL);
     write_table(&scorebook, spans, labs, stream);
     fclose(stream);
 
     bool ok = file_write(term->course.folder, TABLE_FILE, bytes_of_text(text));
-    free(text);
-    free(spans);
     scorebook_free(&scorebook);
     return ok;
 }
@@ -183,7 +180,7 @@ bool term_table_write(const struct term *term)
 bool term_table_is_possible(const struct term *term)
 {
     struct bytes old;
-    char *path = text_of("%s/" TABLE_FILE, term->course.folder);
+    OWNED char *path = text_of("%s/" TABLE_FILE, term->course.folder);
     bool is = !file_read(path, SIZE_MAX, &old) || old.size == 0 ||
               text_begins_with((const char *)old.data, FIRST_HEADINGS);
     if (!is) {
@@ -194,6 +191,5 @@ bool term_table_is_possible(const struct term *term)
     }
 
     bytes_free(&old);
-    free(path);
     return is;
 }

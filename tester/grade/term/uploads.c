@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/grade/class/download.h"
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/upload_tree.h"
@@ -83,9 +84,8 @@ static bool is_one_upload(const struct reading *r, const struct roster *roster)
 {
     bool is = roster_find(roster, r->due->lab) != NULL;
     for (const struct lab *lab = all_labs(); !is && lab->name; lab++) {
-        char *stem = download_plain_name(lab->file);
+        OWNED char *stem = download_plain_name(lab->file);
         is = roster_find(roster, stem) || roster_find(roster, lab->name);
-        free(stem);
     }
     return is && roster->layout == LAYOUT_PLAIN;
 }
@@ -93,8 +93,8 @@ static bool is_one_upload(const struct reading *r, const struct roster *roster)
 static bool read_download(struct reading *r, const char *path,
                           const json_t *skipped)
 {
-    char *scratch = text_of("%s/downloads/%s/%zu", r->term->scratch,
-                            r->due->name, r->count);
+    OWNED char *scratch = text_of("%s/downloads/%s/%zu", r->term->scratch,
+                                  r->due->name, r->count);
     struct roster *roster = APPEND_TO(r->downloads, r->count);
     bool read = download_read(
         roster, &(struct download){path, scratch, .skipped = skipped});
@@ -102,7 +102,6 @@ static bool read_download(struct reading *r, const char *path,
     /* The files must outlast that roster. */
     free(roster->scratch);
     roster->scratch = NULL;
-    free(scratch);
     return read;
 }
 
@@ -118,7 +117,7 @@ static bool may_be_download(const char *path, bool is_alone)
 
 static bool take_entry(struct reading *r, const char *entry, bool is_alone)
 {
-    char *path = text_of("%s/%s", r->due->uploads, entry);
+    OWNED char *path = text_of("%s/%s", r->due->uploads, entry);
     bool is_tried = may_be_download(path, is_alone);
     json_auto_t *remarks = json_copy(remarks_all());
     bool ok = !is_tried || read_download(r, path, NULL);
@@ -136,16 +135,13 @@ static bool take_entry(struct reading *r, const char *entry, bool is_alone)
             *scores = text_of("%s/%s", path, table_names[TABLE_SCORES]);
         }
     }
-    free(path);
     return ok;
 }
 
 static bool is_left(const struct reading *r, const char *entry)
 {
-    char *name = name_tidy(entry);
-    bool is = !name_is_ignored(name) && !json_object_get(r->taken, entry);
-    free(name);
-    return is;
+    OWNED char *name = name_tidy(entry);
+    return !name_is_ignored(name) && !json_object_get(r->taken, entry);
 }
 
 /* Whatever is no download is the work of one student. */
@@ -240,10 +236,9 @@ static bool find_superseded(const struct reading *r)
          at++) {
         for (size_t i = 0; ok && i < at->people_count; i++) {
             struct claim new = {at->people[i]->student, at};
-            char *key = key_of(at, at->people[i]);
+            OWNED char *key = key_of(at, at->people[i]);
             ok = claim(r, &claims, key, new) &&
                  claim(r, &claims, new.student->name, new);
-            free(key);
         }
     }
 

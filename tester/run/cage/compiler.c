@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/run/cage/compile.h"
 #include "tester/util/child.h"
 #include "tester/util/text.h"
@@ -82,9 +83,9 @@ char *compiler_find_program(const char *name, bool skips_scripts)
 /* Without a locale, no answer is translated. */
 static bool set_environment(const char *const *settings)
 {
-    char *path = search_path();
+    OWNED char *path = search_path();
     const char *inherited = getenv("LD_LIBRARY_PATH");
-    char *libraries = lab_xstrdup(inherited ? inherited : "");
+    OWNED char *libraries = lab_xstrdup(inherited ? inherited : "");
 
     bool is_set = clearenv() == 0 && setenv("PATH", path, 1) == 0 &&
                   setenv("LD_LIBRARY_PATH", libraries, 1) == 0;
@@ -92,8 +93,6 @@ static bool set_environment(const char *const *settings)
         is_set = putenv(lab_xstrdup(*settings)) == 0;
     }
 
-    free(libraries);
-    free(path);
     return is_set;
 }
 
@@ -191,14 +190,13 @@ static char *read_sysroot(char *step)
 static void read_version(const char *line, const char *family,
                          struct compiler_version *version)
 {
-    char *label = text_of("%s version ", family);
+    OWNED char *label = text_of("%s version ", family);
     const char *at = strstr(line, label);
     int major = at ? (int)strtol(at + strlen(label), NULL, 10) : 0;
     if (major > 0) {
         version->major = major;
         snprintf(version->name, sizeof(version->name), "%s %d", family, major);
     }
-    free(label);
 }
 
 /* gcc names itself in a variable, and clang starts itself with -cc1. */
@@ -283,41 +281,37 @@ static char *driver_behind(const char *program)
 
 char *compiler_find(bool cxx)
 {
-    char *program = find_named(compiler_named(cxx));
+    OWNED char *program = find_named(compiler_named(cxx));
     char *driver = program ? realpath(program, NULL) : NULL;
     if (driver && !is_plainly_a_driver(driver)) {
         free(driver);
         driver = driver_behind(program);
     }
 
-    free(program);
     return driver;
 }
 
 char *compiler_sysroot(bool cxx)
 {
-    char *program = find_named(compiler_named(cxx));
-    char *real = program ? realpath(program, nullptr) : nullptr;
+    OWNED char *program = find_named(compiler_named(cxx));
+    OWNED char *real = program ? realpath(program, nullptr) : nullptr;
     struct identity identity = {};
     if (real && !is_plainly_a_driver(real)) {
         identity = identify(program);
     }
 
     free(identity.driver);
-    free(real);
-    free(program);
     return identity.sysroot;
 }
 
 struct compiler_version compiler_version(bool cxx)
 {
-    char *program = find_named(compiler_named(cxx));
+    OWNED char *program = find_named(compiler_named(cxx));
     struct compiler_version version = {0, ""};
     if (program) {
         version = compiler_version_of(program);
     }
 
-    free(program);
     return version;
 }
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "tester/util/append.h"
 #include "tester/util/text.h"
 
@@ -37,20 +38,18 @@ static void add_folder_of(struct file_view *view, const char *header,
     file_view_add(view, VIEW_TREE, innermost);
 
     /* A subfolder such as asm/ may be a link. */
-    char *own = text_of("%.*s", (int)(text_base_name(header) - header), header);
+    OWNED char *own =
+        text_of("%.*s", (int)(text_base_name(header) - header), header);
     file_view_add(view, VIEW_TREE, own);
-    free(own);
 }
 
 /* Those of C++ have no suffix. */
 static bool leads_to_header(const char *link)
 {
-    char *real = realpath(link, NULL);
+    OWNED char *real = realpath(link, NULL);
     const char *name = real ? text_base_name(real) : "";
-    bool does = text_ends_with(name, ".h") || text_ends_with(name, ".tcc") ||
-                (!strchr(name, '.') && strstr(link, "/c++/"));
-    free(real);
-    return does;
+    return text_ends_with(name, ".h") || text_ends_with(name, ".tcc") ||
+           (!strchr(name, '.') && strstr(link, "/c++/"));
 }
 
 /* For example, Debian 13 has a link for each header of asm/. */
@@ -67,14 +66,13 @@ static void follow_links(struct file_view *view, const char *folder)
         }
 
         struct stat about;
-        char *path = text_of("%s/%s", folder, entry->d_name);
+        OWNED char *path = text_of("%s/%s", folder, entry->d_name);
         mode_t mode = lstat(path, &about) == 0 ? about.st_mode : 0;
         if (S_ISDIR(mode)) {
             follow_links(view, path);
         } else if (S_ISLNK(mode) && leads_to_header(path)) {
             file_view_add(view, VIEW_FILE, path);
         }
-        free(path);
     }
     closedir(stream);
 }

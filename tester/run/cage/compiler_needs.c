@@ -5,6 +5,7 @@
 #include <stdcountof.h>
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "tester/run/cage/compiler.h"
 #include "tester/run/cage/compiler_headers.h"
 #include "tester/util/append.h"
@@ -17,17 +18,14 @@
 static void prepend_folder(char **list, const char *file)
 {
     int length = (int)(text_base_name(file) - file) - 1;
-    char *entry = text_of(":%.*s:", length, file);
-    char *entries = text_of(":%s:", *list);
+    OWNED char *entry = text_of(":%.*s:", length, file);
+    OWNED char *entries = text_of(":%s:", *list);
     if (!strstr(entries, entry)) {
         char *longer =
             text_of("%.*s%s%s", length, file, **list ? ":" : "", *list);
         free(*list);
         *list = longer;
     }
-
-    free(entries);
-    free(entry);
 }
 
 /* Compile the sample with further options, which end with NULL. The flags that
@@ -48,21 +46,17 @@ static bool ask(const struct compile_job *job,
         words_add(&command, *options);
     }
 
-    char *source = text_of("%s" SAMPLE, job->copy->files);
-    char *output = text_of("-o%s/sample.so", job->copy->scratch);
+    OWNED char *source = text_of("%s" SAMPLE, job->copy->files);
+    OWNED char *output = text_of("-o%s/sample.so", job->copy->scratch);
     words_add(&command, job->is_cxx ? "-xc++" : "-xc");
     words_add(&command, source);
     words_add(&command, output);
 
-    char *path = text_of("PATH=%s", needs->programs);
-    char *temporary = text_of("TMPDIR=%s", job->copy->scratch);
+    OWNED char *path = text_of("PATH=%s", needs->programs);
+    OWNED char *temporary = text_of("TMPDIR=%s", job->copy->scratch);
     bool answers = compiler_ask(
         command.at, (const char *[]){path, temporary, NULL}, answer);
 
-    free(temporary);
-    free(path);
-    free(output);
-    free(source);
     free(command.at);
     return answers;
 }
@@ -105,7 +99,7 @@ static void add_library(struct compiler_needs *needs, char *line)
 static void add_program(struct compiler_needs *needs, const char *name,
                         const char *plugin)
 {
-    char *path = compiler_find_program(name, true);
+    OWNED char *path = compiler_find_program(name, true);
     if (!path) {
         return;
     }
@@ -121,7 +115,6 @@ static void add_program(struct compiler_needs *needs, const char *name,
 
     free(answer);
     free(preload);
-    free(path);
 }
 
 /* The driver may name TRIPLE-ld, as Debian's gcc 16 does. Only the collect2 of
@@ -172,12 +165,10 @@ static void add_step(const struct compile_job *job,
  * by a file that it does not link. */
 static void add_gcc_for_clang(struct compiler_needs *needs, const char *folder)
 {
-    char *versions = text_of("%s/..", folder);
-    char *mark = text_of("%s/crtbegin.o", folder);
+    OWNED char *versions = text_of("%s/..", folder);
+    OWNED char *mark = text_of("%s/crtbegin.o", folder);
     file_view_add(&needs->view, VIEW_NAMES, versions);
     file_view_add(&needs->view, VIEW_FILE, mark);
-    free(mark);
-    free(versions);
 }
 
 static const char *after(const char *line, const char *label)
@@ -221,7 +212,8 @@ static bool add_linked(const struct compile_job *job,
         return false;
     }
 
-    char *lines = text_of("%.*s", (int)content.size, (char *)content.data);
+    OWNED char *lines =
+        text_of("%.*s", (int)content.size, (char *)content.data);
     for (char *rest = lines, *line; (line = strsep(&rest, "\n"));) {
         if (line[0] == '/' && text_ends_with(line, ":")) {
             line[strlen(line) - 1] = '\0';
@@ -230,7 +222,6 @@ static bool add_linked(const struct compile_job *job,
         }
     }
 
-    free(lines);
     bytes_free(&content);
     return true;
 }
@@ -238,8 +229,8 @@ static bool add_linked(const struct compile_job *job,
 static bool add_inputs(const struct compile_job *job,
                        struct compiler_needs *needs)
 {
-    char *rules = text_of("%s/sample.d", job->copy->scratch);
-    char *option = text_of("--dependency-file=%s", rules);
+    OWNED char *rules = text_of("%s/sample.d", job->copy->scratch);
+    OWNED char *option = text_of("--dependency-file=%s", rules);
     const char *for_gcc = compiler_is_clang(job->command[0])
                               ? NULL
                               : "-fno-canonical-system-headers";
@@ -253,8 +244,6 @@ static bool add_inputs(const struct compile_job *job,
     }
 
     free(answer);
-    free(option);
-    free(rules);
     return answers;
 }
 
@@ -266,11 +255,10 @@ static char *folders_of_binutils(void)
     static const char *const names[] = {"ld", "as"};
     char *folders = lab_xstrdup("/usr/bin:/bin");
     for (size_t i = 0; i < countof(names); i++) {
-        char *path = compiler_find_program(names[i], true);
+        OWNED char *path = compiler_find_program(names[i], true);
         if (path) {
             prepend_folder(&folders, path);
         }
-        free(path);
     }
     return folders;
 }

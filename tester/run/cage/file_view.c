@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/util/append.h"
 #include "tester/util/text.h"
 
@@ -76,11 +77,10 @@ void file_view_add(struct file_view *view, enum view_kind kind,
         return;
     }
 
-    char *place = lab_xstrdup("");
+    OWNED char *place = lab_xstrdup("");
     if (walk(view, &place, path, 0) && place[0] != '\0') {
         note(view, kind, place, NULL);
     }
-    free(place);
 }
 
 const char *file_view_tree_above(const struct file_view *view, const char *real)

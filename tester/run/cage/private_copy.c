@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
@@ -59,15 +60,13 @@ static char *make_place(const struct private_copy *copy, const char *path)
 
 static bool make_link(const struct private_copy *copy, const char *folder)
 {
-    char *path = text_of("%s/" PRIVATE_COPY_LINK, folder);
-    char *place = make_place(copy, path);
+    OWNED char *path = text_of("%s/" PRIVATE_COPY_LINK, folder);
+    OWNED char *place = make_place(copy, path);
     bool is_made = place && symlink(copy->files, place) == 0;
     if (!is_made) {
         complain_of_writing(copy);
     }
 
-    free(place);
-    free(path);
     return is_made;
 }
 
@@ -123,7 +122,7 @@ void private_copy_name_originals(const struct private_copy *copy, char *text)
 bool private_copy_write(const struct private_copy *copy, const char *path,
                         struct bytes content)
 {
-    char *place = make_place(copy, path);
+    OWNED char *place = make_place(copy, path);
     FILE *file = place ? fopen(place, "we") : NULL;
     bool written = file && (content.size == 0 ||
                             fwrite(content.data, content.size, 1, file) == 1);
@@ -134,7 +133,6 @@ bool private_copy_write(const struct private_copy *copy, const char *path,
     if (!written) {
         complain_of_writing(copy);
     }
-    free(place);
     return written;
 }
 
@@ -185,9 +183,7 @@ bool private_copy_add(const struct private_copy *copy, const char *path)
 bool private_copy_read_output(const struct private_copy *copy, const char *name,
                               struct bytes *content)
 {
-    char *path = text_of("%s/%s", copy->output, name);
+    OWNED char *path = text_of("%s/%s", copy->output, name);
     *content = (struct bytes){NULL, 0};
-    bool is_read = read_regular(path, content);
-    free(path);
-    return is_read;
+    return read_regular(path, content);
 }

@@ -6,6 +6,7 @@
 #include <stdcountof.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/text.h"
 
@@ -31,13 +32,12 @@ static bool is_of_twin_lab(const struct source *source, const struct lab *lab)
 
 static bool is_in_archive(const struct source *source)
 {
-    char *path = lab_xstrdup(source->name);
+    OWNED char *path = lab_xstrdup(source->name);
     bool is = false;
     for (char *slash; (slash = strrchr(path, '/')) != NULL;) {
         *slash = '\0';
         is |= name_is_archive(path);
     }
-    free(path);
     return is;
 }
 
@@ -48,10 +48,9 @@ static bool is_in_other_handin(const struct assignment *assignment,
 {
     bool is = false;
     for (const struct lab *lab = all_labs(); lab->name; lab++) {
-        char *zip = text_of("handin/%s.zip/", lab->name);
+        OWNED char *zip = text_of("handin/%s.zip/", lab->name);
         is |= strstr(source->name, zip) && (!(lab->role & assignment->roles) ||
                                             lab_is_other_raft(assignment, lab));
-        free(zip);
     }
     return is;
 }

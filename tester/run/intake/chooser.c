@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/text.h"
 
@@ -60,7 +61,7 @@ bool sources_share_folder(const struct source *a, const struct source *b)
 bool chooser_rubric_names(const struct chooser *chooser, const char *name)
 {
     const json_t *patterns = chooser->assignment->files;
-    char *canonical = name_canonical(name), *as_c = name_as_c(canonical);
+    OWNED char *canonical = name_canonical(name), *as_c = name_as_c(canonical);
     bool named = patterns == NULL;
     for (size_t i = 0; i < json_array_size(patterns); i++) {
         const char *pattern =
@@ -69,8 +70,6 @@ bool chooser_rubric_names(const struct chooser *chooser, const char *name)
                  fnmatch(pattern, canonical, FNM_CASEFOLD) == 0 ||
                  fnmatch(pattern, as_c, FNM_CASEFOLD) == 0;
     }
-    free(as_c);
-    free(canonical);
     return named;
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/text.h"
 
@@ -16,13 +17,12 @@ void compiler_note_add(struct files *files, struct compiler_version version)
         return;
     }
 
-    char *name = text_of(PREFIX "%.*s-%d.txt", (int)strcspn(version.name, " "),
-                         version.name, version.major);
-    char *text = text_of("\"make handin\" has compiled these files with %s.\n",
-                         version.name);
+    OWNED char *name =
+        text_of(PREFIX "%.*s-%d.txt", (int)strcspn(version.name, " "),
+                version.name, version.major);
+    OWNED char *text = text_of(
+        "\"make handin\" has compiled these files with %s.\n", version.name);
     files_add(files, name, bytes_of_text(text));
-    free(text);
-    free(name);
 }
 
 static struct compiler_version version_in(const char *name)

@@ -30,7 +30,7 @@ struct digest first_hash_of(const struct files *sources, const json_t *patterns,
                             bool single)
 {
     const char *top = NULL;
-    json_t *hashes = json_object();
+    json_auto_t *hashes = json_object();
     patterns = single ? NULL : patterns;
     for (size_t i = 0; i < sources->count; i++) {
         const char *name = sources->at[i].name;
@@ -55,7 +55,5 @@ struct digest first_hash_of(const struct files *sources, const json_t *patterns,
             member_set_text(hashes, key, digest_of(sources->at[i].content).hex);
         }
     }
-    struct digest hash = digest_of_json(hashes);
-    json_decref(hashes);
-    return hash;
+    return digest_of_json(hashes);
 }

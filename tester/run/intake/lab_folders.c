@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -23,10 +24,8 @@ bool lab_folders_is_on_disk(const char *path)
 static bool has_file(const json_t *others, const char *name, size_t length,
                      const char *file)
 {
-    char *path = text_of("%.*s%s", (int)length, name, file);
-    bool has = json_object_get(others, path) != NULL;
-    free(path);
-    return has;
+    OWNED char *path = text_of("%.*s%s", (int)length, name, file);
+    return json_object_get(others, path) != NULL;
 }
 
 static bool is_lab_folder(const json_t *others, const char *name, size_t length)
@@ -39,12 +38,9 @@ static bool is_lab_folder(const json_t *others, const char *name, size_t length)
 static bool begins_with_folder(const char *path, const char *folder)
 {
     size_t length = strcspn(path, "/");
-    char *part = text_of("%.*s", (int)length, path);
-    char *original = name_without_copy_marks(part);
-    bool does = path[length] == '/' && strcmp(original, folder) == 0;
-    free(original);
-    free(part);
-    return does;
+    OWNED char *part = text_of("%.*s", (int)length, path);
+    OWNED char *original = name_without_copy_marks(part);
+    return path[length] == '/' && strcmp(original, folder) == 0;
 }
 
 /* Up to version 0.6, lab.mk also left copies in build/handin/. */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/intake/tree.h"
 #include "tester/run/rubric/description.h"
@@ -119,9 +120,9 @@ bool lab_code_is_ours(uint64_t hash)
  * is finished code, which a student has no reason to change. */
 static void add_hash(const struct course *course, json_t *lab, const char *file)
 {
-    char *name = text_of("%s/%s", member_text(lab, "name"), file);
-    char *replaced = text_of("%s/students/%s", course->folder, name);
-    char *own = text_of("%s/labs/%s", course->folder, name);
+    OWNED char *name = text_of("%s/%s", member_text(lab, "name"), file);
+    OWNED char *replaced = text_of("%s/students/%s", course->folder, name);
+    OWNED char *own = text_of("%s/labs/%s", course->folder, name);
     struct bytes text;
     if (!description_has(course->top, "given", name) &&
         (file_read(replaced, SIZE_MAX, &text) ||
@@ -139,9 +140,6 @@ static void add_hash(const struct course *course, json_t *lab, const char *file)
         files_free(&files);
         bytes_free(&text);
     }
-    free(own);
-    free(replaced);
-    free(name);
 }
 
 void lab_add_hashes(const struct course *course, json_t *description)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "base/text.h"
 #include "tester/run/cage/sources.h"
 #include "tester/util/clean_text.h"
@@ -139,11 +140,9 @@ char *name_canonical(const char *name)
     }
     char *dot = strrchr(base, '.');
     if (dot && dot > base) {
-        char *stem = text_of("%.*s", (int)(dot - base), base);
-        char *original = name_without_copy_marks(stem);
+        OWNED char *stem = text_of("%.*s", (int)(dot - base), base);
+        OWNED char *original = name_without_copy_marks(stem);
         memmove(base + strlen(original), dot, strlen(dot) + 1);
-        free(original);
-        free(stem);
     }
     /* Canvas numbers a second upload of raft.c.txt as raft.c-1.txt. */
     if (dot && (dot = strrchr(base, '.')) != NULL) {
@@ -154,11 +153,10 @@ char *name_canonical(const char *name)
 
 static bool ends_with_one_of(const char *name, const char *const *endings)
 {
-    char *base = name_canonical(name);
+    OWNED char *base = name_canonical(name);
     while (*endings && !text_ends_with(base, *endings)) {
         endings++;
     }
-    free(base);
     return *endings != NULL;
 }
 
@@ -233,7 +231,7 @@ static bool is_in_tester(const char *inner)
 bool name_is_ignored(const char *name)
 {
     static const char tester[] = "/raftlab/";
-    char *path = text_of("/%s/", name);
+    OWNED char *path = text_of("/%s/", name);
     bool ignored = name[0] == '\0' || strstr(path, "/.") ||
                    strstr(path, "/__MACOSX/") || strstr(path, "/Icon?/") ||
                    strcasestr(path, "/Thumbs.db/") ||
@@ -242,7 +240,6 @@ bool name_is_ignored(const char *name)
     for (const char *at = path; (at = strstr(at, tester)) != NULL; at++) {
         ignored |= is_in_tester(at + strlen(tester));
     }
-    free(path);
     return ignored;
 }
 

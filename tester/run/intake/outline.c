@@ -7,6 +7,7 @@
 #include <stdcountof.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "base/random.h"
 #include "tester/run/intake/opt_out.h"
 #include "tester/util/append.h"
@@ -220,10 +221,10 @@ static void define(struct scan *scan, const char *name)
     note(is_local ? scan->statics : scan->outline.defines, name,
          scan->conditions == 0 && (!scan->is_cxx || strcmp(name, "main") == 0));
     if (scan->is_cxx && !is_local) {
-        char *head = text_of("%s %" PRIx64, name,
-                             scan->top.hash + scan->scope_hash[scan->scopes]);
+        OWNED char *head =
+            text_of("%s %" PRIx64, name,
+                    scan->top.hash + scan->scope_hash[scan->scopes]);
         note(scan->outline.defines, head, scan->conditions == 0);
-        free(head);
     }
 }
 
@@ -355,9 +356,8 @@ static void read_argument(struct scan *scan)
     size_t argument = scan->call.argument;
     size_t method = strcmp(macro, "SERVER_RPC") == 0 ? 1 : 0;
     if (strcmp(macro, "SERVER_RPCS") == 0 && argument == 0) {
-        char *list = text_of("%s_rpcs", word);
+        OWNED char *list = text_of("%s_rpcs", word);
         note(scan->outline.defines, list, scan->conditions == 0);
-        free(list);
     } else if (text_ends_with(macro, "RPCS") && strncmp(word, "rpc_", 4) == 0) {
         need(scan, text_of("on_%s", word + 4));
     } else if (strcmp(macro, "SERVER_EMBED") == 0 && argument == 1) {

@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/run/cage/sources.h"
 #include "tester/run/intake/lab_folders.h"
@@ -48,7 +49,7 @@ static void find_namesake(const struct tree *tree, const json_t *namesakes,
                           const struct source *from, struct target *target)
 {
     enum { TRIED_MAX = 32 };
-    char *canonical = name_canonical(target->written);
+    OWNED char *canonical = name_canonical(target->written);
     const json_t *numbers = json_object_get(namesakes, canonical);
     int best = 0;
     for (size_t i = 0; i < json_array_size(numbers) && i < TRIED_MAX; i++) {
@@ -64,17 +65,16 @@ static void find_namesake(const struct tree *tree, const json_t *namesakes,
             target->rival = to;
         }
     }
-    free(canonical);
 }
 
 static struct target resolve(const struct tree *tree, const json_t *namesakes,
                              const struct source *from, struct include include)
 {
-    char *given = text_of("%.*s", (int)include.length,
-                          (const char *)from->text.data + include.at);
-    char *joined = text_of("%.*s%s", (int)name_folder_length(from->name),
-                           from->name, given);
-    char *beside = name_tidy(joined);
+    OWNED char *given = text_of("%.*s", (int)include.length,
+                                (const char *)from->text.data + include.at);
+    OWNED char *joined = text_of("%.*s%s", (int)name_folder_length(from->name),
+                                 from->name, given);
+    OWNED char *beside = name_tidy(joined);
     struct target target = {.written = name_tidy(given)};
     target.source =
         bsearch(beside, tree->at, tree->count, sizeof(*tree->at), by_name);
@@ -91,9 +91,6 @@ static struct target resolve(const struct tree *tree, const json_t *namesakes,
     if (!target.source && !target.lab_header) {
         find_namesake(tree, namesakes, from, &target);
     }
-    free(beside);
-    free(joined);
-    free(given);
     return target;
 }
 
@@ -120,7 +117,7 @@ struct tree tree_of(const struct files *files, const json_t *others,
 {
     struct tree tree = {lab_xcalloc(files->count + 1, sizeof(struct source)),
                         files->count};
-    json_t *namesakes = json_object();
+    json_auto_t *namesakes = json_object();
     for (size_t i = 0; i < tree.count; i++) {
         tree.at[i] = source_of(&files->at[i]);
         tree.at[i].is_inside_lab =
@@ -142,7 +139,6 @@ struct tree tree_of(const struct files *files, const json_t *others,
                                  : (struct target){.written = lab_xstrdup("")};
         }
     }
-    json_decref(namesakes);
     return tree;
 }
 

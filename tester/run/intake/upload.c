@@ -6,6 +6,7 @@
 #include <fts.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/cage/sources.h"
 #include "tester/run/intake/lab_folders.h"
 #include "tester/run/intake/names.h"
@@ -79,7 +80,7 @@ static bool take(void *context, const char *inner, enum packed kind,
                  struct bytes content)
 {
     struct upload *upload = context;
-    char *name = text_of("%s%s", upload->prefix, inner);
+    OWNED char *name = text_of("%s%s", upload->prefix, inner);
     if (kind == PACKED_LINK) {
         leave_out(upload, name, "it is a link or a special file");
     } else if (kind == PACKED_SKIPPED) {
@@ -89,10 +90,9 @@ static bool take(void *context, const char *inner, enum packed kind,
                   is_module ? "C++ modules are not supported"
                             : "not named as a source");
     } else if (kind == PACKED_TOO_LARGE) {
-        char *why =
+        OWNED char *why =
             text_of("it is larger than %zu MiB", upload_limit_of(name) >> 20);
         leave_out(upload, name, why);
-        free(why);
     } else if (upload_name_is_too_long(name)) {
         leave_out(upload, name, "its name is too long");
     } else if (name_is_source(name)) {
@@ -102,7 +102,6 @@ static bool take(void *context, const char *inner, enum packed kind,
     } else {
         add_archive(upload, name, content);
     }
-    free(name);
     return true;
 }
 
@@ -142,7 +141,7 @@ static bool read_folder(struct upload *upload, const char *path)
     int error = tree ? 0 : errno;
     for (FTSENT *entry;
          !error && !upload->problem[0] && (entry = fts_read(tree)) != NULL;) {
-        char *name = name_tidy(entry->fts_path + strlen(paths[0]));
+        OWNED char *name = name_tidy(entry->fts_path + strlen(paths[0]));
         if (entry->fts_level > 0 && name_is_ignored(name)) {
             fts_set(tree, entry, FTS_SKIP);
         } else if (entry->fts_errno != 0) {
@@ -152,7 +151,6 @@ static bool read_folder(struct upload *upload, const char *path)
                                     entry->fts_statp)) {
             error = errno;
         }
-        free(name);
     }
     if (tree) {
         fts_close(tree);
@@ -194,8 +192,8 @@ bool upload_read(struct upload *upload, const char *path)
     if (S_ISDIR(about.st_mode)) {
         return read_folder(upload, path);
     }
-    char *name = name_tidy(text_base_name(path));
-    char *single = name_uncompressed(name);
+    OWNED char *name = name_tidy(text_base_name(path));
+    OWNED char *single = name_uncompressed(name);
     bool read = true;
     upload->unpacking.single = single;
     if (!S_ISREG(about.st_mode)) {
@@ -210,8 +208,6 @@ bool upload_read(struct upload *upload, const char *path)
         read = upload->problem[0] != '\0';
     }
     upload->unpacking.single = NULL;
-    free(single);
-    free(name);
     return read;
 }
 
@@ -292,8 +288,8 @@ static bool open_archive(struct upload *upload, const struct file *archive)
 {
     struct unpacking *unpacking = &upload->unpacking;
     const char *path = member_text(upload->paths, archive->name);
-    char *prefix = text_of("%s/", archive->name);
-    char *single = name_uncompressed(archive->name);
+    OWNED char *prefix = text_of("%s/", archive->name);
+    OWNED char *single = name_uncompressed(archive->name);
     upload->prefix = prefix;
     unpacking->single = single;
     json_object_del(upload->left_out, archive->name);
@@ -307,8 +303,6 @@ static bool open_archive(struct upload *upload, const struct file *archive)
     }
     upload->prefix = "";
     unpacking->single = NULL;
-    free(single);
-    free(prefix);
     return read;
 }
 

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/intake/lab_folders.h"
 #include "tester/run/intake/names.h"
 #include "tester/util/complain.h"
@@ -29,18 +30,15 @@ static char *path_of(const struct reader *reader, const char *inner)
 static bool add_file(const struct reader *reader, const char *inner,
                      const struct stat *about)
 {
-    char *path = path_of(reader, inner);
-    char *joined = text_of("%s%s", reader->prefix, inner);
-    char *name = name_tidy(joined);
+    OWNED char *path = path_of(reader, inner);
+    OWNED char *joined = text_of("%s%s", reader->prefix, inner);
+    OWNED char *name = name_tidy(joined);
 
     bool added = upload_add_file(reader->upload, path, name, about);
     if (!added) {
         complain("cannot read %s: %s", path, strerror(errno));
     }
 
-    free(name);
-    free(joined);
-    free(path);
     return added;
 }
 
@@ -60,7 +58,7 @@ static bool read_entry(const struct reader *reader, const char *inner,
                        bool is_linked)
 {
     struct stat about, link;
-    char *path = path_of(reader, inner), *name = name_tidy(inner);
+    OWNED char *path = path_of(reader, inner), *name = name_tidy(inner);
     bool takes_units = !is_linked && reader->place->units[0] == '\0';
 
     /* An editor's temporary file may be gone by now, and a link may dangle. */
@@ -74,8 +72,6 @@ static bool read_entry(const struct reader *reader, const char *inner,
         read = add_file(reader, inner, &about);
     }
 
-    free(name);
-    free(path);
     return read;
 }
 
@@ -90,10 +86,9 @@ static bool read_folder(const struct reader *reader, const char *inner,
 
     for (int i = 0; read && i < folder.count && !reader->upload->problem[0];
          i++) {
-        char *entry = text_of("%s%s%s", inner, inner[0] ? "/" : "",
-                              folder.entries[i]->d_name);
+        OWNED char *entry = text_of("%s%s%s", inner, inner[0] ? "/" : "",
+                                    folder.entries[i]->d_name);
         read = read_entry(reader, entry, is_linked);
-        free(entry);
     }
 
     listing_free(&folder);
@@ -107,14 +102,13 @@ static bool read_named_units(const struct reader *reader)
     for (char *word = strtok_r(words, " \t\r", &rest); read && word;
          word = strtok_r(NULL, " \t\r", &rest)) {
         struct stat about;
-        char *path = path_of(reader, word);
+        OWNED char *path = path_of(reader, word);
         read = stat(path, &about) == 0;
         if (!read) {
             complain("%s: %s; FILES or RAFT names that file", path,
                      strerror(errno));
         }
         read = read && add_file(reader, word, &about);
-        free(path);
     }
     free(words);
     return read;
@@ -128,11 +122,10 @@ bool workplace_read(struct upload *upload, const struct lab_place *places,
 
     bool read = true;
     for (size_t i = 0; read && i < count; i++) {
-        char *prefix =
+        OWNED char *prefix =
             count > 1 ? text_of("%s/", places[i].lab) : lab_xstrdup("");
         struct reader reader = {upload, &places[i], prefix};
         read = read_folder(&reader, "", false) && read_named_units(&reader);
-        free(prefix);
     }
     return read;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/run/process/caged_symbolizer.h"
 #include "tester/util/text.h"
 
@@ -40,13 +41,11 @@ static bool take_innermost(struct symbolizer *program, struct verdict *verdict)
 void test_fault_locate(struct symbolizer *program, struct verdict *verdict)
 {
     bool is_exact = take_innermost(program, verdict) || verdict->misused_step;
-    char *place = text_of("%s:%d: ", verdict->file, verdict->line);
-    char *what =
+    OWNED char *place = text_of("%s:%d: ", verdict->file, verdict->line);
+    OWNED char *what =
         text_of("%s%s%s", is_exact ? "" : "after ", place, verdict->what);
     /* lint: sentence it only spots that an assertion has named the place */
     if (!text_begins_with(verdict->what, place)) {
         snprintf(verdict->what, sizeof(verdict->what), "%s", what);
     }
-    free(what);
-    free(place);
 }

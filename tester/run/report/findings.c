@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 
@@ -25,11 +26,9 @@ enum { PARTS = countof(parts) };
 /* A buffer may have ended within a character. */
 static json_t *string_of(const char *text, size_t length)
 {
-    char *line = text_of("%.*s", (int)length, text);
+    OWNED char *line = text_of("%.*s", (int)length, text);
     clean_line(line, length + 1);
-    json_t *string = json_string(line);
-    free(line);
-    return string;
+    return json_string(line);
 }
 
 const struct mistake_kind *findings_mistake(const struct findings *findings)
@@ -53,7 +52,7 @@ json_t *findings_json(const struct findings *findings)
     }
     for (size_t i = 0; findings && i < PARTS; i++) {
         const char *at = (const char *)findings + parts[i].offset;
-        json_t *lines = json_array();
+        json_auto_t *lines = json_array();
         while (*at != '\0') {
             size_t length = strcspn(at, "\n");
             json_array_append_new(lines, string_of(at, length));
@@ -62,7 +61,6 @@ json_t *findings_json(const struct findings *findings)
         if (json_array_size(lines) > 0) {
             json_object_set(object, parts[i].member, lines);
         }
-        json_decref(lines);
     }
     if (json_object_size(object) == 0) {
         json_decref(object);
@@ -105,10 +103,8 @@ char *findings_lines(const json_t *findings, const char *symptom, int indent)
 char *findings_text(const struct findings *findings, const char *symptom,
                     int indent)
 {
-    json_t *object = findings_json(findings);
-    char *text = findings_lines(object, symptom, indent);
-    json_decref(object);
-    return text;
+    json_auto_t *object = findings_json(findings);
+    return findings_lines(object, symptom, indent);
 }
 
 /* Keep the first lines of a text, `most` at most, and return their number. */

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/owned.h"
 #include "tester/cluster/scenario/format/scenario.h"
 #include "tester/run/report/print_failure.h"
 #include "tester/util/text.h"
@@ -31,7 +32,7 @@ void passes_print_gaps(const struct tally *result, bool verbose)
     }
 
     const struct scenario *scenario = result->test->scenario;
-    char *lines = NULL;
+    OWNED char *lines = NULL;
     for (size_t at = 0; at < scenario->count; at++) {
         const char *why = gaps_idle(result->gaps, at);
         char clause[256];
@@ -43,7 +44,6 @@ void passes_print_gaps(const struct tally *result, bool verbose)
         }
     }
     print_lines(lines, 0, verbose ? SIZE_MAX : LINES_MOST);
-    free(lines);
 }
 
 /* The rubric says what a grade checks, so its report need not. */
@@ -60,7 +60,7 @@ void passes_put_gaps(json_t *row, const struct tally *result)
         json_object_set_new(row, "not_checked", json_string(unchecked));
     }
 
-    json_t *steps = json_array();
+    json_auto_t *steps = json_array();
     for (size_t at = 0; at < result->test->scenario->count; at++) {
         if (gaps_idle(result->gaps, at)) {
             json_array_append_new(steps, json_integer((json_int_t)at + 1));
@@ -69,5 +69,4 @@ void passes_put_gaps(json_t *row, const struct tally *result)
     if (json_array_size(steps) > 0) {
         json_object_set(row, "steps_without_effect", steps);
     }
-    json_decref(steps);
 }

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/run/cage/compiler.h"
 #include "tester/run/rubric/description.h"
@@ -97,26 +98,21 @@ bool course_has_folder(const struct course *course, const char *lab)
     if (!course->folder || lab_built_in(lab) || !is_plain_name(lab, "_-")) {
         return false;
     }
-    char *folder = text_of("%s/labs/%s", course->folder, lab);
-    bool has = access(folder, F_OK) == 0;
-    free(folder);
-    return has;
+    OWNED char *folder = text_of("%s/labs/%s", course->folder, lab);
+    return access(folder, F_OK) == 0;
 }
 
 json_t *course_description(struct course *course, const char *lab)
 {
     if (course_has_folder(course, lab)) {
-        char *folder = text_of("%s/labs/%s", course->folder, lab);
-        json_t *own = description_read(folder, lab, course->error);
-        free(folder);
-        return own;
+        OWNED char *folder = text_of("%s/labs/%s", course->folder, lab);
+        return description_read(folder, lab, course->error);
     }
     if (!shipped_lab(lab)) {
-        char *known = rubric_lab_names();
+        OWNED char *known = rubric_lab_names();
         snprintf(course->error, sizeof(course->error),
                  "there is no lab '%s'; labs:%s%s", lab, known,
                  course->folder ? "" : RUBRIC_OWN_LAB_HINT);
-        free(known);
     }
     return json_deep_copy(shipped_lab(lab));
 }
@@ -243,12 +239,11 @@ static bool check_labs(struct course *course)
             text_add(&course->own_labs, " %s", lab);
         }
         if (!shipped_lab(lab) && !course_has_folder(course, lab)) {
-            char *known = rubric_lab_names();
+            OWNED char *known = rubric_lab_names();
             wrong(course,
                   ".labs: there is no lab '%s'; labs:%s, and those of "
                   "docs/own-labs.md",
                   lab, known);
-            free(known);
             return false;
         }
         if (!json_is_object(changes) && json_string_length(changes) == 0) {
@@ -304,13 +299,13 @@ bool course_open(struct course *course, const char *folder)
                  advice);
         return false;
     }
-    char *text = text_file_read(course->path, "a course", COURSE_BYTES_MAX,
-                                &size, course->error, sizeof(course->error));
+    OWNED char *text =
+        text_file_read(course->path, "a course", COURSE_BYTES_MAX, &size,
+                       course->error, sizeof(course->error));
     bool read = text && (strlen(text) == size ||
                          wrong(course, "the file contains a zero byte, but a "
                                        "course is JSON text"));
     read = read && parse(course, text);
-    free(text);
     return read;
 }
 
@@ -328,7 +323,7 @@ void course_free(struct course *course)
 const char *course_lab(struct course *course, const char *wanted)
 {
     const char *lab, *found = NULL;
-    char *names = NULL;
+    OWNED char *names = NULL;
     size_t count = 0;
     json_t *changes;
     json_object_foreach(course->labs, lab, changes)
@@ -347,7 +342,6 @@ const char *course_lab(struct course *course, const char *wanted)
         wrong(course, "the course has several labs; choose one with --lab:%s",
               names);
     }
-    free(names);
     return count == 1 ? found : NULL;
 }
 

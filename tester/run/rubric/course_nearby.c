@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
 #include "tester/util/complain.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -13,10 +14,8 @@
 /* A course with a mistake counts too, but not a rubric with that file name. */
 static bool is_course(const char *folder)
 {
-    char *path = text_of("%s/" COURSE_FILE, folder);
-    bool is = file_mentions(path, COURSE_FAMILY);
-    free(path);
-    return is;
+    OWNED char *path = text_of("%s/" COURSE_FILE, folder);
+    return file_mentions(path, COURSE_FAMILY);
 }
 
 static char *course_inside(void)
@@ -56,17 +55,15 @@ static char *course_nearby(void)
 
 bool course_is_overlooked(const char *option)
 {
-    char *folder = course_nearby();
+    OWNED char *folder = course_nearby();
     if (!folder) {
         return false;
     }
 
-    char *word = text_for_shell(folder);
+    OWNED char *word = text_for_shell(folder);
     complain(
         "there is a course in %s; add --course %s, or to ignore its secret "
         "seeds, hidden tests and deadlines, %s " RUBRIC_BUILT_IN,
         word, word, option);
-    free(word);
-    free(folder);
     return true;
 }

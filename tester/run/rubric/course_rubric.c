@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/run/rubric/description.h"
 #include "tester/run/rubric/rubric_settings.h"
 #include "tester/util/seal.h"
@@ -56,7 +57,7 @@ static void clear_in_rows(const json_t *part, const char *key)
 static bool unknown_part(const struct change *c, const json_t *parts,
                          const char *name)
 {
-    char *names = NULL;
+    OWNED char *names = NULL;
     for (size_t i = 0; i < json_array_size(parts); i++) {
         text_add(&names, " %s", member_text(json_array_get(parts, i), "name"));
     }
@@ -64,7 +65,6 @@ static bool unknown_part(const struct change *c, const json_t *parts,
           "the lab has no such part, and a new one needs \"tests\"; "
           "its parts:%s",
           names);
-    free(names);
     return false;
 }
 
@@ -211,18 +211,17 @@ static bool change_test(const struct change *c, const char *part,
     if (item < end && strcmp(item->part, part) != 0) {
         return wrong(c, part, "%s is a test of part %s", name, item->part);
     }
-    char *place = text_of("%s.%s", part, name);
+    OWNED char *place = text_of("%s.%s", part, name);
     const json_t *points =
         json_object_size(value) == 1 ? json_object_get(value, "points") : value;
     double number = json_number_value(points);
     bool ok = false;
     if (item == end) {
-        char *members = setting_names(IN_PART);
+        OWNED char *members = setting_names(IN_PART);
         wrong(c, place,
               "unknown member; allowed here: %s gate, and the names of the "
               "part's tests",
               members);
-        free(members);
     } else if (json_is_null(value)) {
         ok = true; /* see is_removed() */
     } else if (json_is_number(points) && number >= 0 && number <= 1000) {
@@ -233,7 +232,6 @@ static bool change_test(const struct change *c, const char *part,
               "must be the test's points, from 0 to 1000, or null to leave "
               "the test out");
     }
-    free(place);
     return ok;
 }
 
@@ -257,7 +255,7 @@ static bool change_gate(const struct change *c, const char *part)
 {
     struct range range = range_of(c->rubric, part);
     json_t *own = json_object_get(json_object_get(c->parts, part), "gate");
-    json_t *patterns = json_array();
+    json_auto_t *patterns = json_array();
     bool ok = true;
     for (size_t i = range.first; own && i < range.end; i++) {
         c->rubric->items[i].gate = false;
@@ -269,7 +267,6 @@ static bool change_gate(const struct change *c, const char *part)
         ok = mark_gate(c->rubric, range, json_array_get(patterns, i)) || !own ||
              wrong(c, part, "\"gate\" must name tests of this part");
     }
-    json_decref(patterns);
     return ok;
 }
 
@@ -443,13 +440,13 @@ static json_t *read_unchanged(const struct course *course, const char *lab,
 {
     json_t *top = NULL;
     if (course_has_folder(course, lab)) {
-        char *path = text_of("%s/labs/%s/rubric.json", course->folder, lab);
+        OWNED char *path =
+            text_of("%s/labs/%s/rubric.json", course->folder, lab);
         if (rubric_add_file(rubric, path)) {
             top = json_incref(json_array_get(rubric->documents, 0));
             *without_points = json_incref(rubric->without_points);
             begin_rubric(course, rubric);
         }
-        free(path);
     } else if ((top = rubric_file_of_lab(lab)) == NULL) {
         snprintf(rubric->error, sizeof(rubric->error),
                  "%s: .labs.%s: this program was made without that lab",
@@ -474,7 +471,7 @@ static bool read_changed(const struct course *course, const char *lab,
                        rubric,
                        .singles = json_object(),
                        .gates = json_object()};
-    char *place = text_of(".labs.%s", lab);
+    OWNED char *place = text_of(".labs.%s", lab);
     rubric->lab = lab;
     if (lab_built_in(lab)) {
         course_hide_parts(top, c.parts, rubric);
@@ -501,7 +498,6 @@ static bool read_changed(const struct course *course, const char *lab,
         rubric->passed_over = passed_over;
         json_decref(top);
     }
-    free(place);
     return read;
 }
 
@@ -515,10 +511,9 @@ static void give_secret(const struct course *course, const char *lab,
     rubric->secret = json_string_value(secret);
     if (member_flag(course->top, "seeds_by_lab") &&
         rubric_has_private_secret(rubric)) {
-        char *text = text_of("lab %s %s", lab, rubric->secret);
+        OWNED char *text = text_of("lab %s %s", lab, rubric->secret);
         json_decref(secret);
         secret = json_string(digest_of(bytes_of_text(text)).hex);
-        free(text);
     }
     bool stored = (json_object_set_new)(top, "secret", secret) == 0;
     LAB_ASSERT(stored);
@@ -540,12 +535,10 @@ json_t *course_file_of_lab(const struct course *course, const char *lab)
     }
 
     char error[256];
-    char *path = named ? path_in(course, named)
-                       : text_of("%s/labs/%s/rubric.json", course->folder, lab);
-    json_t *top =
-        rubric_load(path, "a rubric", "a JSON object", error, sizeof(error));
-    free(path);
-    return top;
+    OWNED char *path =
+        named ? path_in(course, named)
+              : text_of("%s/labs/%s/rubric.json", course->folder, lab);
+    return rubric_load(path, "a rubric", "a JSON object", error, sizeof(error));
 }
 
 json_t *course_part_names(const struct course *course, const char *lab)
@@ -553,7 +546,7 @@ json_t *course_part_names(const struct course *course, const char *lab)
     const char *name;
     json_t *changes = json_object_get(course->labs, lab), *part;
     json_t *changed = json_object_get(changes, "parts");
-    json_t *top = course_file_of_lab(course, lab);
+    json_auto_t *top = course_file_of_lab(course, lab);
     json_t *parts = json_object_get(top, "parts"), *names = json_array();
     for (size_t i = 0; (part = json_array_get(parts, i)) != NULL; i++) {
         name = member_text(part, "name");
@@ -570,7 +563,6 @@ json_t *course_part_names(const struct course *course, const char *lab)
             json_array_append_new(names, json_string(name));
         }
     }
-    json_decref(top);
     return names;
 }
 
@@ -583,11 +575,10 @@ bool course_rubric(const struct course *course, const char *lab,
     LAB_ASSERT(changes && !rubric->documents);
     begin_rubric(course, rubric);
     if (json_is_string(changes)) {
-        char *path = path_in(course, json_string_value(changes));
+        OWNED char *path = path_in(course, json_string_value(changes));
         rubric->lab = lab;
         read = rubric_add_file(rubric, path) &&
                course_give_dialect(course, lab, rubric);
-        free(path);
     } else {
         read = read_changed(course, lab, changes, rubric);
     }

@@ -4,13 +4,14 @@
 
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/util/text.h"
 
 /* Forgetting a "visibility" must not publish a scenario. */
 static bool check_hidden(const struct course *course, struct rubric *rubric)
 {
-    char *given = text_of("%s/hidden", course->folder);
-    char *folder = realpath(given, NULL);
+    OWNED char *given = text_of("%s/hidden", course->folder);
+    OWNED char *folder = realpath(given, NULL);
     bool hidden = true;
     for (size_t i = 0; folder && hidden && i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
@@ -25,8 +26,6 @@ static bool check_hidden(const struct course *course, struct rubric *rubric)
             hidden = false;
         }
     }
-    free(folder);
-    free(given);
     return hidden;
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/labs/registry.h"
 #include "tester/run/rubric/description.h"
@@ -106,13 +107,14 @@ static void warn_of_cap(const struct course *course, const char *lab,
     char error[256], *missing = NULL;
     const json_t *changes = json_object_get(course->labs, lab);
     bool is_file = json_is_string(changes);
-    char *path = is_file
-                     ? text_of("%s", json_string_value(changes))
-                     : text_of("%s/labs/%s/rubric.json", course->folder, lab);
-    json_t *top = is_file ? json_incref(json_array_get(rubric->documents, 0))
-                  : course_has_folder(course, lab)
-                      ? rubric_load(path, "", "", error, sizeof(error))
-                      : NULL;
+    OWNED char *path =
+        is_file ? text_of("%s", json_string_value(changes))
+                : text_of("%s/labs/%s/rubric.json", course->folder, lab);
+    json_auto_t *top = is_file
+                           ? json_incref(json_array_get(rubric->documents, 0))
+                       : course_has_folder(course, lab)
+                           ? rubric_load(path, "", "", error, sizeof(error))
+                           : NULL;
     for (size_t i = 0; top && i < countof(settings); i++) {
         if (!json_object_get(top, settings[i][0]) &&
             !json_object_get(changes, settings[i][0])) {
@@ -126,9 +128,7 @@ static void warn_of_cap(const struct course *course, const char *lab,
             "%s (docs/grading.md)",
             path, missing);
     }
-    json_decref(top);
     free(missing);
-    free(path);
 }
 
 /* lab NULL: the tests in the course's tests/. */
@@ -219,8 +219,8 @@ static void warn_of_unused(const char *folder, const char *lab,
     for (int i = 0; i < listing.count; i++) {
         const char *name = listing.entries[i]->d_name;
         struct stat about;
-        char *path = text_of("%s/%s", folder, name);
-        char *real = realpath(path, NULL);
+        OWNED char *path = text_of("%s/%s", folder, name);
+        OWNED char *real = realpath(path, NULL);
         if (name[0] == '.' || !real || lstat(path, &about) != 0) {
             /* It is no scenario. */
         } else if (S_ISDIR(about.st_mode)) {
@@ -231,8 +231,6 @@ static void warn_of_unused(const char *folder, const char *lab,
             complain("warning: %s is never run, because no part names it",
                      path);
         }
-        free(real);
-        free(path);
     }
     listing_free(&listing);
 }
@@ -251,13 +249,11 @@ void course_warn(const struct course *course, const char *lab,
     } else {
         warn_of_hiding(course);
     }
-    char *hidden = text_of("%s/hidden", course->folder);
-    json_t *in_use = scenarios_in_use(course);
+    OWNED char *hidden = text_of("%s/hidden", course->folder);
+    json_auto_t *in_use = scenarios_in_use(course);
     if (in_use) {
         warn_of_idle(course, NULL, in_use);
         add_scenarios(in_use, rubric);
         warn_of_unused(hidden, lab, in_use);
     }
-    json_decref(in_use);
-    free(hidden);
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/labs/scenarios.h"
 #include "tester/util/text.h"
 
@@ -58,12 +59,11 @@ const json_t *shipped_lab(const char *name)
 
 const char *shipped_file(const char *lab, const char *name)
 {
-    char *path = text_of(LABS "%s/%s", lab, name);
+    OWNED char *path = text_of(LABS "%s/%s", lab, name);
     const struct test_file *file = lab_files;
     while (file->path && strcmp(file->path, path) != 0) {
         file++;
     }
-    free(path);
     return file->text;
 }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "tester/run/rubric/rubric.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -117,8 +118,8 @@ static bool fits(const struct member *member, const json_t *value)
 static bool check_object(json_t *object, const struct member *members,
                          char *where, char *error)
 {
-    json_t *rest = json_copy(object);
-    char *names = NULL;
+    json_auto_t *rest = json_copy(object);
+    OWNED char *names = NULL;
     bool ok = true;
     json_object_del(rest, "note");
     for (; ok && members->name; members++) {
@@ -136,8 +137,6 @@ static bool check_object(json_t *object, const struct member *members,
                  json_object_iter_key(json_object_iter(rest)), names);
         ok = false;
     }
-    json_decref(rest);
-    free(names);
     free(where);
     return ok;
 }
@@ -170,7 +169,7 @@ json_t *description_parse(const char *path, const char *text,
 static json_t *default_skeleton(const json_t *lab, const char *folder)
 {
     json_t *files = json_array();
-    char *header = text_of("%s.h", member_text(lab, "name"));
+    OWNED char *header = text_of("%s.h", member_text(lab, "name"));
     struct listing listing = listing_of(lab_xstrdup(folder));
     for (int i = 0; i < listing.count; i++) {
         const char *file = listing.entries[i]->d_name;
@@ -181,7 +180,6 @@ static json_t *default_skeleton(const json_t *lab, const char *folder)
         }
     }
     listing_free(&listing);
-    free(header);
     return files;
 }
 
@@ -199,7 +197,7 @@ static bool check_own(const json_t *lab, const char *folder, char *error)
     for (size_t k = 0; k < countof(lists); k++) {
         for (size_t i = 0; ok && member_at(lab, lists[k], i); i++) {
             struct stat status;
-            char *file =
+            OWNED char *file =
                 text_of("%s/%s", folder, description_word(lab, lists[k], i));
             ok = stat(file, &status) == 0 && S_ISREG(status.st_mode);
             if (!ok) {
@@ -207,7 +205,6 @@ static bool check_own(const json_t *lab, const char *folder, char *error)
                          "%s/" DESCRIPTION_FILE ": .%s: there is no file %s",
                          folder, lists[k], file);
             }
-            free(file);
         }
     }
     return ok;

@@ -5,20 +5,20 @@
 #include <string.h>
 
 #include "base/json_text.h"
+#include "base/owned.h"
 #include "base/text_file.h"
 
 json_t *rubric_parse(const char *path, const char *text, char *error,
                      size_t error_bytes)
 {
     json_error_t flaw;
-    char *strict = text_as_utf8(text);
+    OWNED char *strict = text_as_utf8(text);
     json_text_make_strict(strict, strlen(strict));
     json_t *top = json_loads(strict, JSON_REJECT_DUPLICATES, &flaw);
     if (!top) {
         snprintf(error, error_bytes, "%s:%d:%d: %s", path, flaw.line,
                  flaw.column, flaw.text);
     }
-    free(strict);
     return top;
 }
 
@@ -28,7 +28,7 @@ json_t *rubric_load(const char *path, const char *kind, const char *shape,
     enum { FILE_BYTES_MAX = 1 << 20 };
     size_t size;
     json_t *top = NULL;
-    char *text =
+    OWNED char *text =
         text_file_read(path, kind, FILE_BYTES_MAX, &size, error, error_bytes);
     if (text && strlen(text) < size) {
         snprintf(error, error_bytes,
@@ -40,6 +40,5 @@ json_t *rubric_load(const char *path, const char *kind, const char *shape,
     } else if (text) {
         top = rubric_parse(path, text, error, error_bytes);
     }
-    free(text);
     return top;
 }

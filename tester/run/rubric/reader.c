@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
@@ -25,7 +26,7 @@ void reader_wrong(struct reader *r, const char *member, const char *format, ...)
 
 void reader_enter(struct reader *r, json_t *object, enum setting_place place)
 {
-    char *members = setting_names(place);
+    OWNED char *members = setting_names(place);
     r->object = object;
     if (!json_is_object(object)) {
         reader_wrong(r, "", "must be an object");
@@ -45,7 +46,6 @@ void reader_enter(struct reader *r, json_t *object, enum setting_place place)
             json_object_del(object, key); /* how a course removes a member */
         }
     }
-    free(members);
 }
 
 double reader_number(struct reader *r, const char *member, double least,

@@ -205,10 +205,8 @@ json_t *setting_default(const struct setting *setting, enum item_kind kind)
 bool setting_is_default(const struct setting *setting, const json_t *value,
                         enum item_kind kind)
 {
-    json_t *usual = setting_default(setting, kind);
-    bool is = !value || json_equal(value, usual) ||
-              (json_is_number(value) && json_is_number(usual) &&
-               json_number_value(value) == json_number_value(usual));
-    json_decref(usual);
-    return is;
+    json_auto_t *usual = setting_default(setting, kind);
+    return !value || json_equal(value, usual) ||
+           (json_is_number(value) && json_is_number(usual) &&
+            json_number_value(value) == json_number_value(usual));
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/account.h"
 #include "tester/run/intake/names.h"
@@ -34,9 +35,8 @@ static bool can_stay(const char *typed, const struct submission *submission)
     bool can = submission->verbatim;
     for (size_t i = 0; can && i < submission->files.count; i++) {
         struct stat about;
-        char *path = text_of("%s%s", typed, submission->files.at[i].name);
+        OWNED char *path = text_of("%s%s", typed, submission->files.at[i].name);
         can = lstat(path, &about) == 0 && S_ISREG(about.st_mode);
-        free(path);
     }
     return can;
 }
@@ -46,13 +46,13 @@ static int build_submission(const struct options *options, const char *scratch,
 {
     struct sources sources;
     int status = STATUS_USAGE;
-    char *typed = typed_folder(options->names[0], submission);
+    OWNED char *typed = typed_folder(options->names[0], submission);
     bool stays = can_stay(typed, submission);
     char *own = stays || scratch ? NULL : folder_temporary("build");
     const char *parent = scratch ? scratch : own;
-    char *folder = stays    ? text_of("%s.", typed)
-                   : parent ? text_of("%s/sources", parent)
-                            : NULL;
+    OWNED char *folder = stays    ? text_of("%s.", typed)
+                         : parent ? text_of("%s/sources", parent)
+                                  : NULL;
     if (folder && (stays || submission_write(submission, folder)) &&
         sources_open(&sources, folder, typed)) {
         for (size_t i = 0; i < submission->files.count; i++) {
@@ -62,8 +62,6 @@ static int build_submission(const struct options *options, const char *scratch,
         status = building_run_sources(options, &sources);
     }
     discard_folder(own);
-    free(folder);
-    free(typed);
     return status;
 }
 
@@ -88,11 +86,10 @@ static bool read_submission(const struct options *options,
     }
     if (read && !options->lines &&
         (!options->quiet || submission->omits_code)) {
-        char *account = (options->quiet ? account_brief
-                                        : account_text)(submission->account);
+        OWNED char *account = (options->quiet ? account_brief : account_text)(
+            submission->account);
         fputs(account, options->quiet ? stderr : stdout);
         fflush(stdout);
-        free(account);
     }
     return read;
 }

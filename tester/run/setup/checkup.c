@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "sim/node.h"
 #include "sim/plugin.h"
 #include "tester/run/cage/plugin_flags.h"
@@ -86,10 +87,8 @@ static bool compile_as_a_grade(const struct options *options)
 
 bool checkup_has_cxx(void)
 {
-    char *compiler = compiler_find(true);
-    bool has = compiler || getenv("CXX");
-    free(compiler);
-    return has;
+    OWNED char *compiler = compiler_find(true);
+    return compiler || getenv("CXX");
 }
 
 /* Linking needs the static C++ library, which some systems package apart. */
@@ -195,7 +194,7 @@ static bool run(const struct options *options)
         fputs(error, stderr);
         return false;
     }
-    struct verdict *verdict = runner_run_one(how, &job, NULL);
+    OWNED struct verdict *verdict = runner_run_one(how, &job, NULL);
     if (!verdict) {
         complain("cannot run a process: %s", runs_error(errno));
         return false;
@@ -203,7 +202,6 @@ static bool run(const struct options *options)
     bool passed = verdict->kind == VERDICT_PASS;
     fprintf(stderr, "%s%s\n", verdict->output,
             verdict->run.what[0] ? verdict->run.what : verdict->what);
-    free(verdict);
     return passed;
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/run/intake/names.h"
 #include "tester/run/setup/from_source.h"
@@ -141,14 +142,13 @@ static const char *source_of(const struct code_ran *code, unsigned layer)
 json_t *code_ran_json(const struct code_ran *code)
 {
     json_t *object = json_object();
-    char *text = code_ran_text(code);
+    OWNED char *text = code_ran_text(code);
 
     member_set_text(object, "name", code->name);
     member_set_text(object, "raft", source_of(code, LAYER_RAFT));
     member_set_text(object, "service", source_of(code, LAYER_SERVICE));
     member_set_text(object, "text", text);
 
-    free(text);
     return object;
 }
 
@@ -158,18 +158,16 @@ char *code_ran_advice(const struct options *options,
     bool is_known = code->name[0] == '\0' || code->given != 0;
     bool is_all_reference =
         is_known && code->used != 0 && !(code->used & code->given);
-    char *command = is_all_reference && options->command_for_solution
-                        ? options->command_for_solution(code)
-                        : NULL;
+    OWNED char *command = is_all_reference && options->command_for_solution
+                              ? options->command_for_solution(code)
+                              : NULL;
     if (!command) {
         return lab_xstrdup("");
     }
 
-    char *text = text_of("This says nothing about the solution in this "
-                         "folder.\nTo run your code: %s\n",
-                         command);
-    free(command);
-    return text;
+    return text_of("This says nothing about the solution in this "
+                   "folder.\nTo run your code: %s\n",
+                   command);
 }
 
 /* In a lab's folder, make has just built the plug-in from the student's files,
@@ -188,18 +186,13 @@ char *code_ran_lines(const struct options *options, const struct code_ran *code)
         return lab_xstrdup("");
     }
 
-    char *text = code_ran_text(code);
-    char *advice = code_ran_advice(options, code);
-    char *lines = text_of(CODE_RAN_LABEL "%s\n%s", text, advice);
-
-    free(advice);
-    free(text);
-    return lines;
+    OWNED char *text = code_ran_text(code);
+    OWNED char *advice = code_ran_advice(options, code);
+    return text_of(CODE_RAN_LABEL "%s\n%s", text, advice);
 }
 
 void code_ran_print(const struct options *options, const struct code_ran *code)
 {
-    char *lines = code_ran_lines(options, code);
+    OWNED char *lines = code_ran_lines(options, code);
     fputs(lines, stdout);
-    free(lines);
 }

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/run/rubric/course.h"
 #include "tester/run/setup/starter.h"
 #include "tester/util/complain.h"
@@ -47,12 +48,11 @@ static bool make(const char *folder, const char *name, const char *text)
     if (text) {
         return file_write(folder, name, bytes_of_text(text));
     }
-    char *path = text_of("%s/%s", folder, name);
+    OWNED char *path = text_of("%s/%s", folder, name);
     bool made = mkdir(path, 0777) == 0;
     if (!made) {
         complain("cannot make the folder %s: %s", path, strerror(errno));
     }
-    free(path);
     return made;
 }
 
@@ -74,7 +74,7 @@ bool course_start(const char *folder, enum dialect dialect)
     if (!draw(secret) || !draw(key) || !close_to_others(folder)) {
         return false;
     }
-    char *text = text_of(TEMPLATE, secret, dialect_words[dialect]);
+    OWNED char *text = text_of(TEMPLATE, secret, dialect_words[dialect]);
     const struct {
         const char *name, *text;
     } entries[] = {{COURSE_FILE, text},
@@ -93,10 +93,8 @@ bool course_start(const char *folder, enum dialect dialect)
     }
     umask(mask);
     for (size_t i = 0; done < ENTRIES && i < done; i++) {
-        char *path = text_of("%s/%s", folder, entries[i].name);
+        OWNED char *path = text_of("%s/%s", folder, entries[i].name);
         remove(path);
-        free(path);
     }
-    free(text);
     return done == ENTRIES;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/run/setup/starter.h"
 #include "tester/util/complain.h"
@@ -25,9 +26,9 @@ static bool read_make_line(const char *folder, const char *name,
     enum { BYTES_MAX = 1 << 20 };
     char error[256], word[32];
     size_t size;
-    char *path = text_of("%s/%s", folder, name);
-    char *text = text_file_read(path, "a Makefile", BYTES_MAX, &size, error,
-                                sizeof(error));
+    OWNED char *path = text_of("%s/%s", folder, name);
+    OWNED char *text = text_file_read(path, "a Makefile", BYTES_MAX, &size,
+                                      error, sizeof(error));
 
     strcpy(word, dialect_words[DIALECT_UNRECORDED]);
     for (char *rest = text, *line; (line = strsep(&rest, "\n"));) {
@@ -38,8 +39,6 @@ static bool read_make_line(const char *folder, const char *name,
     if (!is_known) {
         complain("%s: STD must be " DIALECT_CHOICES ", not '%s'", path, word);
     }
-    free(text);
-    free(path);
     return is_known;
 }
 
@@ -58,7 +57,7 @@ static bool is_in_own_folder(void)
 
 static bool read_place(struct dialect_choice *place)
 {
-    char *root = program_root();
+    OWNED char *root = program_root();
     bool is_read = true;
 
     if (file_exists(root, KIT_FILE)) {
@@ -69,7 +68,6 @@ static bool read_place(struct dialect_choice *place)
         is_read = dialect_of_folder(".", &place->value);
     }
 
-    free(root);
     return is_read;
 }
 
@@ -139,14 +137,10 @@ char *dialect_way_out(struct dialect_choice choice)
 char *dialect_advice(struct dialect_choice choice, bool cxx)
 {
     const struct standard *own = dialect_standard(choice.value, cxx);
-    char *way_out = dialect_way_out(choice);
-    char *advice =
-        text_of("this code compiles only as %s, but the dialect is %s; %s%s",
-                dialect_standard(dialect_other(choice.value), cxx)->name,
-                own->name, own->cure, way_out);
-
-    free(way_out);
-    return advice;
+    OWNED char *way_out = dialect_way_out(choice);
+    return text_of("this code compiles only as %s, but the dialect is %s; %s%s",
+                   dialect_standard(dialect_other(choice.value), cxx)->name,
+                   own->name, own->cure, way_out);
 }
 
 bool dialect_check_compiler(struct dialect_choice choice,
@@ -156,10 +150,9 @@ bool dialect_check_compiler(struct dialect_choice choice,
         return true;
     }
 
-    char *way_out = dialect_way_out(choice);
+    OWNED char *way_out = dialect_way_out(choice);
     complain("the dialect is %s, which %s misreads; set CC to %s or later%s",
              dialect_standard(choice.value, false)->name, compiler.name,
              dialect_oldest(choice.value, compiler).name, way_out);
-    free(way_out);
     return false;
 }

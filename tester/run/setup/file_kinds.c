@@ -10,7 +10,7 @@
  * or a history: docs/reports.md. */
 static bool is_report(const char *path)
 {
-    json_t *json = json_load_file(path, JSON_ALLOW_NUL, NULL);
+    json_auto_t *json = json_load_file(path, JSON_ALLOW_NUL, NULL);
     bool counts_runs =
         json_is_number(json_object_get(json, "passed")) &&
         json_is_number(json_object_get(json, "failed")) &&
@@ -18,7 +18,6 @@ static bool is_report(const char *path)
     bool is_of_grade = member_is(json, "command", "grade") &&
                        json_is_string(json_object_get(json, "status"));
 
-    json_decref(json);
     return counts_runs || is_of_grade;
 }
 

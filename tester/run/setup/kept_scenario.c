@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "base/random.h"
 #include "tester/run/setup/last_failure.h"
 #include "tester/util/complain.h"
@@ -40,10 +41,8 @@ bool scenario_save(const struct scenario *scenario, const char *path)
 /* For the caller to free; NULL: this user has no such folder. */
 static char *path_beside_failure(const char *name)
 {
-    char *folder = last_failure_folder();
-    char *path = folder ? text_of("%s/%s", folder, name) : NULL;
-    free(folder);
-    return path;
+    OWNED char *folder = last_failure_folder();
+    return folder ? text_of("%s/%s", folder, name) : NULL;
 }
 
 bool scenario_keep(const struct scenario *scenario, char name[KEPT_NAME_BYTES])
@@ -54,9 +53,9 @@ bool scenario_keep(const struct scenario *scenario, char name[KEPT_NAME_BYTES])
     free(text);
 
     /* A file of this name in the current folder would be read instead. */
-    char *path = access(name, F_OK) == 0 ? NULL : path_beside_failure(name);
+    OWNED char *path =
+        access(name, F_OK) == 0 ? NULL : path_beside_failure(name);
     bool is_kept = path && write_to(scenario, path);
-    free(path);
     return is_kept || scenario_save(scenario, name);
 }
 

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "tester/cluster/harness/own.h"
 #include "tester/labs/registry.h"
 #include "tester/run/rubric/course.h"
@@ -33,12 +34,11 @@ static const char *course_folder;
 
 void lab_program_choose(void)
 {
-    char *path = realpath("/proc/self/exe", NULL);
+    OWNED char *path = realpath("/proc/self/exe", NULL);
     const char *name = path ? strrchr(path, '/') + 1 : "";
     if (!&is_linked_for_course && text_begins_with(name, PREFIX)) {
         own_choose_lab(name + strlen(PREFIX));
     }
-    free(path);
 }
 
 void lab_program_begin(int argc, char **argv, bool (*knows)(const char *word))
@@ -155,9 +155,9 @@ static bool tests_mention(const char *folder, const char *lab, const char *word)
     struct listing tests = listing_of(text_of("%s/labs/%s/tests", folder, lab));
     bool does = false;
     for (int i = 0; i < tests.count; i++) {
-        char *path = text_of("%s/%s", tests.path, tests.entries[i]->d_name);
+        OWNED char *path =
+            text_of("%s/%s", tests.path, tests.entries[i]->d_name);
         does |= file_mentions(path, word);
-        free(path);
     }
     listing_free(&tests);
     return does;
@@ -173,7 +173,7 @@ static bool is_worth_asking(const struct course *course, const char *lab,
         return true;
     }
 
-    char *root = program_root(), *shipped = text_of("%s/course", root);
+    OWNED char *root = program_root(), *shipped = text_of("%s/course", root);
     bool is = true;
     for (int i = 2; is && i < question.count; i++) {
         const char *word = question.at[i];
@@ -181,8 +181,6 @@ static bool is_worth_asking(const struct course *course, const char *lab,
              tests_mention(shipped, lab, word);
     }
 
-    free(shipped);
-    free(root);
     return is;
 }
 
@@ -343,16 +341,13 @@ bool lab_program_enter(struct subject subject)
 char *lab_program_for_any(void)
 {
     char target[PATH_MAX] = "";
-    char *folder = program_directory(), *link = text_of("%s/raft.so", folder);
+    OWNED char *folder = program_directory(),
+               *link = text_of("%s/raft.so", folder);
     bool is_linked =
         &is_linked_for_course && readlink(link, target, sizeof(target) - 1) > 0;
-    char *path = is_linked
-                     ? text_of("%.*sraftlab",
+    return is_linked ? text_of("%.*sraftlab",
                                (int)(text_base_name(target) - target), target)
                      : text_of("%s/raftlab", folder);
-    free(link);
-    free(folder);
-    return path;
 }
 
 const char *lab_program_course(void)

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/run/intake/lab_folders.h"
 #include "tester/run/intake/labs.h"
@@ -29,8 +30,8 @@ static unsigned roles_in_file(const char *path)
 
     char error[256];
     size_t size;
-    char *text = text_file_read(path, "a source file", UNIT_BYTES_MAX, &size,
-                                error, sizeof(error));
+    OWNED char *text = text_file_read(path, "a source file", UNIT_BYTES_MAX,
+                                      &size, error, sizeof(error));
     if (!text) {
         return 0;
     }
@@ -46,7 +47,6 @@ static unsigned roles_in_file(const char *path)
     }
 
     outline_free(&outline);
-    free(text);
     return roles;
 }
 
@@ -65,11 +65,10 @@ static struct units units_in(const char *path)
     for (int i = 0; i < folder.count && units.count < UNITS_MAX; i++) {
         const char *name = folder.entries[i]->d_name;
         if (name_is_unit(name) && !name_is_ignored(name)) {
-            char *file = text_of("%s/%s", path, name);
+            OWNED char *file = text_of("%s/%s", path, name);
             units.roles |= roles_in_file(file);
             units.count++;
             snprintf(units.last, sizeof(units.last), "%s", name);
-            free(file);
         }
     }
 
@@ -115,12 +114,11 @@ static const char *lab_below(const char *top, const struct code_ran *code)
     const char *best = NULL;
 
     for (const struct lab *lab = all_labs(); lab->name; lab++) {
-        char *folder = text_of("%s/%s", top, lab->name);
+        OWNED char *folder = text_of("%s/%s", top, lab->name);
         if (is_tested(lab, code) && lab_folders_is_on_disk(folder) &&
             (!best || file_is_same(folder, "."))) {
             best = lab->name;
         }
-        free(folder);
     }
     return best;
 }
@@ -144,7 +142,7 @@ static struct nearby among_labs(const char *top, const struct code_ran *code)
 /* The solutions there are the references, and examples. */
 static bool is_in_checkout(void)
 {
-    char *path = getcwd(NULL, 0);
+    OWNED char *path = getcwd(NULL, 0);
     bool is_inside = false;
 
     for (char *slash; path && !is_inside && (slash = strrchr(path, '/'));) {
@@ -152,7 +150,6 @@ static bool is_in_checkout(void)
         *slash = '\0';
     }
 
-    free(path);
     return is_inside;
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/cluster/harness/roles.h"
 #include "tester/util/hash.h"
 #include "tester/util/program_path.h"
@@ -12,19 +13,16 @@
 
 char *reference_path(const char *name, bool race)
 {
-    char *directory = program_directory();
-    char *path = text_of("%s/%s%s.so", directory, name, race ? "-race" : "");
-    free(directory);
-    return path;
+    OWNED char *directory = program_directory();
+    return text_of("%s/%s%s.so", directory, name, race ? "-race" : "");
 }
 
 static bool is_copy_of(const struct hash *plugin, const char *name)
 {
     bool is_copy = false;
     for (int race = 0; race < 2 && !is_copy; race++) {
-        char *path = reference_path(name, race);
+        OWNED char *path = reference_path(name, race);
         is_copy = strcmp(hash_file_or_empty(path).text, plugin->text) == 0;
-        free(path);
     }
     return is_copy;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/owned.h"
 #include "tester/run/cage/sources.h"
 #include "tester/run/rubric/description.h"
 #include "tester/util/complain.h"
@@ -18,18 +19,17 @@
 
 static void relink_header(char **page, const char *base, const char *header)
 {
-    char *old = text_of("](../%s/%s", base, header);
-    char *with = text_of("](../%s", header);
+    OWNED char *old = text_of("](../%s/%s", base, header);
+    OWNED char *with = text_of("](../%s", header);
     text_replace(page, old, with);
-    free(with);
-    free(old);
 }
 
 /* The manual links to a header by its place in a checkout, but the learner's
  * copy has the name of its #include. */
 static void relink_headers(struct bytes *content)
 {
-    char *page = text_of("%.*s", (int)content->size, (char *)content->data);
+    OWNED char *page =
+        text_of("%.*s", (int)content->size, (char *)content->data);
     for (const char *const *header = lab_headers; *header; header++) {
         relink_header(&page, "course/labs", *header);
     }
@@ -37,7 +37,6 @@ static void relink_headers(struct bytes *content)
 
     bytes_free(content);
     *content = bytes_copy(bytes_of_text(page));
-    free(page);
 }
 
 /* Frees both paths. A link would let an editor change raftlab's own file. */
@@ -99,18 +98,16 @@ static bool copy_pages(const char *base, const char *local, const char *name)
  * runs outside of the container. */
 static bool copy_manual(const char *root, const char *local)
 {
-    char *base = text_of(
+    OWNED char *base = text_of(
         "%s%s", root, /* see tools/install.sh */
         file_exists(root, "docs/README.md") ? "" : "/../../share/doc/raftlab");
-    bool ok = copy_pages(base, local, "docs") &&
-              copy_pages(base, local, "docs/pictures");
-    free(base);
-    return ok;
+    return copy_pages(base, local, "docs") &&
+           copy_pages(base, local, "docs/pictures");
 }
 
 bool starter_can_connect(const char *top)
 {
-    char *manual = text_of("%s/" STARTER_LOCAL "/docs", top);
+    OWNED char *manual = text_of("%s/" STARTER_LOCAL "/docs", top);
     struct stat about;
     bool is_link = lstat(manual, &about) == 0 && S_ISLNK(about.st_mode);
     if (is_link) {
@@ -118,7 +115,6 @@ bool starter_can_connect(const char *top)
                  "the link and try again",
                  manual);
     }
-    free(manual);
     return !is_link;
 }
 
@@ -128,8 +124,8 @@ bool starter_connect(const char *top)
         return false;
     }
 
-    char *root = program_root(), *program = program_directory();
-    char *local = text_of("%s/" STARTER_LOCAL, top), *parts = NULL;
+    OWNED char *root = program_root(), *program = program_directory();
+    OWNED char *local = text_of("%s/" STARTER_LOCAL, top), *parts = NULL;
     bool ok = file_write(local, ".gitignore", bytes_of_text("*\n"));
     for (const char *const *header = lab_headers; ok && *header; header++) {
         ok = copy_header(root, local, *header);
@@ -148,9 +144,5 @@ bool starter_connect(const char *top)
     text_add(&program, "/raftlab\n");
     ok = ok && file_write(local, "parts", bytes_of_text(parts)) &&
          file_write(local, "program", bytes_of_text(program));
-    free(parts);
-    free(local);
-    free(program);
-    free(root);
     return ok;
 }

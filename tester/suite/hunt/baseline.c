@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "base/json_text.h"
+#include "base/owned.h"
 #include "base/text_file.h"
 #include "tester/util/append.h"
 #include "tester/util/clean_text.h"
@@ -312,13 +313,14 @@ bool baseline_parse(struct baseline *baseline, const char *name,
         .name = name, .error = error, .is_code = baseline->is_code};
     struct baseline more = {.count = 0};
     json_error_t json;
-    char *copy = lab_xcalloc(1, text.size + 1);
+    OWNED char *copy = lab_xcalloc(1, text.size + 1);
     if (text.size > 0) {
         memcpy(copy, text.data, text.size);
     }
     error[0] = '\0';
     json_text_make_strict(copy, text.size);
-    json_t *root = json_loadb(copy, text.size, JSON_REJECT_DUPLICATES, &json);
+    json_auto_t *root =
+        json_loadb(copy, text.size, JSON_REJECT_DUPLICATES, &json);
     bool ok = root ? read_root(&reader, root, &more)
                    : refuse(&reader, "line %d is not valid JSON: %s", json.line,
                             json.text);
@@ -326,8 +328,6 @@ bool baseline_parse(struct baseline *baseline, const char *name,
         merge(baseline, &more);
     }
     baseline_free(&more);
-    json_decref(root);
-    free(copy);
     return ok;
 }
 
@@ -335,12 +335,10 @@ bool baseline_read(struct baseline *baseline, const char *path,
                    char error[BASELINE_ERROR_BYTES])
 {
     size_t size;
-    char *text = text_file_read(path, "a file of findings", FILE_BYTES_MAX,
-                                &size, error, BASELINE_ERROR_BYTES);
-    bool ok =
-        text && baseline_parse(baseline, path, bytes_of(text, size), error);
-    free(text);
-    return ok;
+    OWNED char *text =
+        text_file_read(path, "a file of findings", FILE_BYTES_MAX, &size, error,
+                       BASELINE_ERROR_BYTES);
+    return text && baseline_parse(baseline, path, bytes_of(text, size), error);
 }
 
 /* ---- Writing: a line for each failure and step, for readable diffs -------*/
@@ -370,11 +368,10 @@ static int compare_findings(const void *left, const void *right)
 static void write_member(const char *before, const char *name, const char *text,
                          FILE *to)
 {
-    json_t *json = json_string(text);
+    json_auto_t *json = json_string(text);
     LAB_ASSERT(json);
     fprintf(to, "%s\"%s\": ", before, name);
     json_dumpf(json, to, JSON_ENCODE_ANY);
-    json_decref(json);
 }
 
 static void write_finding(const struct known_finding *finding, FILE *to)

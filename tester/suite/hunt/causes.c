@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/episode/episode.h"
 #include "tester/suite/hunt/hunt.h"
 #include "tester/util/append.h"
@@ -224,10 +225,9 @@ void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
         *cause = (struct cause){.key = key,
                                 .feature = feature,
                                 .verdict = lab_xmalloc(sizeof(*verdict))};
-        char *title = cause_title(cause);
+        OWNED char *title = cause_title(cause);
         printf("found: %s\n", title);
         fflush(stdout);
-        free(title);
     }
     add_group(cause,
               (struct run_group){hunted, signature_of(verdict), 1, seed});

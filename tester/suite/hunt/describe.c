@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/scenario/format/rotated.h"
 #include "tester/cluster/tape/settings_table.h"
 #include "tester/debug/shrink/story.h"
@@ -79,11 +80,9 @@ static void print_failure_of(struct description *t,
     findings.unread[0] = findings.also_found[0] = '\0';
     t->cause->mistake = findings_mistake(&findings);
 
-    char *symptom = symptom_of(t->cause);
-    char *text = findings_text(&findings, symptom, 2);
+    OWNED char *symptom = symptom_of(t->cause);
+    OWNED char *text = findings_text(&findings, symptom, 2);
     fputs(text, t->to);
-    free(text);
-    free(symptom);
 }
 
 static void print_command_of(const struct description *t, const char *command,
@@ -199,7 +198,7 @@ static bool keep_whole(const struct hunt *hunt, struct story *story,
         }
     }
     fclose(stream);
-    char *path = text_of("%s.%s", stem, scenario ? "json" : "tape");
+    OWNED char *path = text_of("%s.%s", stem, scenario ? "json" : "tape");
     bool kept =
         file_write(hunt->folder, text_base_name(path), bytes_of(content, size));
     fputs(scenario ? "  scenario: "
@@ -208,19 +207,17 @@ static bool keep_whole(const struct hunt *hunt, struct story *story,
     print_command(&story->options, scenario ? "run" : "replay", path,
                   scenario ? &story->options.seed : NULL, to);
     fputc('\n', to);
-    free(path);
     free(content);
     return kept;
 }
 
 static bool remove_if_written(const char *stem, const char *suffix)
 {
-    char *path = text_of("%s.%s", stem, suffix);
+    OWNED char *path = text_of("%s.%s", stem, suffix);
     bool removed = unlink(path) == 0 || errno == ENOENT;
     if (!removed) {
         complain("cannot remove %s: %s", path, strerror(errno));
     }
-    free(path);
     return removed;
 }
 

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/labs/registry.h"
 #include "tester/run/rubric/description.h"
@@ -250,7 +251,7 @@ static bool run_tests(struct hunt *hunt, size_t first, enum hunted_kind kind,
                       uint64_t seed, uint64_t seeds)
 {
     const struct options *options = &hunt->options;
-    struct runner_job *jobs = lab_xcalloc(
+    OWNED struct runner_job *jobs = lab_xcalloc(
         hunt->test_count * (seeds + 1) * EPISODES_PER_SEED, sizeof(*jobs));
     size_t count = 0;
     for (uint64_t k = 0; k < seeds; k++) {
@@ -266,9 +267,7 @@ static bool run_tests(struct hunt *hunt, size_t first, enum hunted_kind kind,
             }
         }
     }
-    bool ran = hunt_run(hunt, jobs, count);
-    free(jobs);
-    return ran;
+    return hunt_run(hunt, jobs, count);
 }
 
 static bool is_for_this_hunt(const struct hunt *hunt, struct lab_test test)
@@ -286,7 +285,7 @@ struct hunted *hunt_add_scenario(struct hunt *hunt, enum hunted_kind kind,
     if (!file_write(hunt->folder, name, bytes_of_text(text))) {
         return NULL;
     }
-    char *path = text_of("%s/%s", hunt->folder, name);
+    OWNED char *path = text_of("%s/%s", hunt->folder, name);
     if (!scenario_read(path, &scenario, error) ||
         !lab_scenario_bind(&scenario, path, error)) {
         complain("%s", error);
@@ -302,7 +301,6 @@ struct hunted *hunt_add_scenario(struct hunt *hunt, enum hunted_kind kind,
         hunted->test = scenario_test(path, path, &scenario);
         hunted->kind = kind;
     }
-    free(path);
     return hunted;
 }
 
@@ -326,7 +324,7 @@ static bool add_search_result(struct hunt *hunt, const struct searching *search,
 
 static void describe_search(struct hunt *hunt, const struct searching *search)
 {
-    json_t *facts = searching_json(search);
+    json_auto_t *facts = searching_json(search);
     if (search->finding.failed > 0) {
         text_add(&hunt->searched, "stopped at its first failure, %s\n",
                  hunt->tests[hunt->test_count - 1].test->name);
@@ -349,7 +347,6 @@ static void describe_search(struct hunt *hunt, const struct searching *search)
                      member_text(pass, "with"), depth);
         }
     }
-    json_decref(facts);
 }
 
 static bool run_search(struct hunt *hunt, bool members)

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/scenario/scenario_test.h"
 #include "tester/debug/shrink/shrink.h"
 #include "tester/labs/registry.h"
@@ -288,11 +289,10 @@ static char *remove_gone(struct hunt *hunt, size_t number, bool is_all)
             continue;
         }
         if (has_ended) {
-            char *later = lines;
+            OWNED char *later = lines;
             lines =
                 text_of("    %s %s at seed %" PRIu64 "\n%s", hunted->test->name,
                         failure->instead, failure->seed, later ? later : "");
-            free(later);
         }
         failure_remove(finding, i);
     }
@@ -352,7 +352,7 @@ static bool add_scenario(struct hunt *hunt, const char *path,
     struct runner_job job = {
         .test = &test,
         .run = run_of(&options, &hunt->impl, &test, options.seed)};
-    struct verdict *verdict =
+    OWNED struct verdict *verdict =
         runner_run_one((struct runner_options){.copies = lab_test_copies(&test),
                                                .stop = hunt->interrupted},
                        &job, NULL);
@@ -364,7 +364,6 @@ static bool add_scenario(struct hunt *hunt, const char *path,
         finding->scenario = scenario_text(&scenario);
         failure_add(finding, &signature, BY_SCENARIO, options.seed);
     }
-    free(verdict);
     scenario_release(&scenario);
     return ran;
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owned.h"
 #include "tester/suite/hunt/hunt.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -41,7 +42,7 @@ static void print_cause(const struct hunt *hunt, size_t number, FILE *to)
 {
     const struct cause *cause = &hunt->causes[number];
     const char *own_rule = cause_rule(cause)->code;
-    char *title = headline_of(cause);
+    OWNED char *title = headline_of(cause);
     fprintf(to,
             "finding %zu: %s\n%s  %sfailing tests, with --policy mixed%s:\n",
             number + 1, title, cause->text,
@@ -59,7 +60,6 @@ static void print_cause(const struct hunt *hunt, size_t number, FILE *to)
         fprintf(to, "    and %zu more\n", cause->group_count - TESTS_NAMED);
     }
     fputc('\n', to);
-    free(title);
 }
 
 /* One finding can fill a screen, so the last screen repeats the first ones. */
@@ -71,9 +71,8 @@ static void print_outcome(const struct hunt *hunt, FILE *to)
 
     fputs("described above:\n", to);
     for (size_t i = 0; i < hunt->cause_count && i < FINDINGS_REPEATED; i++) {
-        char *headline = headline_of(&hunt->causes[i]);
+        OWNED char *headline = headline_of(&hunt->causes[i]);
         fprintf(to, "  finding %zu: %s\n", i + 1, headline);
-        free(headline);
     }
     if (hunt->cause_count > FINDINGS_REPEATED) {
         fprintf(to, "  and %zu more\n", hunt->cause_count - FINDINGS_REPEATED);
@@ -152,15 +151,15 @@ static void write_testcase(const struct hunt *hunt, const struct hunted *hunted,
     fputs("\">", to);
     if (cause || is_skipped(hunted)) {
         const char *tag = cause ? "failure" : "skipped";
-        char *message = cause                    ? headline_of(cause)
-                        : hunted->known_failures ? text_of("a known failure")
-                                                 : untested_reason(hunted);
+        OWNED char *message = cause ? headline_of(cause)
+                              : hunted->known_failures
+                                  ? text_of("a known failure")
+                                  : untested_reason(hunted);
         fprintf(to, "<%s message=\"", tag);
         format_escaped(message, to);
         fputs("\">", to);
         format_escaped(cause ? cause->text : "", to);
         fprintf(to, "</%s>", tag);
-        free(message);
     }
     fputs("</testcase>\n", to);
 }
@@ -208,9 +207,8 @@ static bool write_findings(struct hunt *hunt)
     for (size_t i = 0; i < hunt->cause_count; i++) {
         ok &= known_add(hunt, &hunt->causes[i]);
     }
-    char *text = baseline_text(&hunt->baseline);
+    OWNED char *text = baseline_text(&hunt->baseline);
     ok &= file_write(hunt->folder, "findings.json", bytes_of_text(text));
-    free(text);
     return ok;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/harness/traits.h"
 #include "tester/suite/hunt/hunt.h"
 #include "tester/util/text.h"
@@ -73,14 +74,13 @@ static void print_names(const struct hunt *hunt, char *const *reasons,
             continue;
         }
 
-        char *name = name_of(&hunt->tests[i], with_seeds);
+        OWNED char *name = name_of(&hunt->tests[i], with_seeds);
         if (column + 1 + strlen(name) > LINE_COLUMNS) {
             fputs("\n   ", to);
             column = 3;
         }
         fprintf(to, " %s", name);
         column += 1 + strlen(name);
-        free(name);
     }
 }
 
@@ -89,7 +89,7 @@ static void print_reasons(const struct hunt *hunt,
                           char *(*why)(const struct hunted *), bool names_all,
                           FILE *to)
 {
-    char **reasons = lab_xcalloc(hunt->test_room, sizeof(*reasons));
+    OWNED char **reasons = lab_xcalloc(hunt->test_room, sizeof(*reasons));
     for (size_t i = 0; i < hunt->test_count; i++) {
         reasons[i] = why(&hunt->tests[i]);
     }
@@ -116,7 +116,6 @@ static void print_reasons(const struct hunt *hunt,
     for (size_t i = 0; i < hunt->test_count; i++) {
         free(reasons[i]);
     }
-    free(reasons);
 }
 
 /* The tests that never applied are listed under their reasons instead. */

@@ -157,10 +157,8 @@ static bool pack_args(const struct lab_test *test,
                       struct text *wrong)
 {
     const struct test_rpc *rpc = like_rpc(test, step->method)->data;
-    json_t *object = json_loads(step->args ? step->args : "{}", 0, NULL);
-    bool fits = pack(rpc->args, CHECKED_JSON(object), packed, wrong);
-    json_decref(object);
-    return fits;
+    json_auto_t *object = json_loads(step->args ? step->args : "{}", 0, NULL);
+    return pack(rpc->args, CHECKED_JSON(object), packed, wrong);
 }
 
 struct bytes like_args(const struct lab_test *test,

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/harness/clients/clients_state.h"
 #include "tester/cluster/harness/lab.h"
 #include "tester/cluster/oracle/oracle.h"
@@ -83,7 +84,7 @@ static void await_commit(struct cluster *c, const struct watch *watch,
 
 static void watch_commits(struct cluster *c, void *argument)
 {
-    struct watch *watch = argument;
+    OWNED struct watch *watch = argument;
     sim_ns first = sim_now() + watch->within;
     if (sim_now() < watch->ends) {
         await_commit(c, watch, first < watch->ends ? first : watch->ends);
@@ -92,7 +93,6 @@ static void watch_commits(struct cluster *c, void *argument)
     while (sim_now() + watch->within <= watch->ends) {
         await_commit(c, watch, sim_now() + watch->within);
     }
-    free(watch);
 }
 
 /* ---- Lag -----------------------------------------------------------------*/
@@ -113,7 +113,7 @@ static unsigned find_laggards(struct cluster *c, const struct watch *watch,
 
 static void watch_lag(struct cluster *c, void *argument)
 {
-    struct watch *watch = argument;
+    OWNED struct watch *watch = argument;
     uint64_t index = oracle_results(c->lab->oracle, watch->leader).command;
     if (index == 0) {
         effects_skipped(c, watch->at, "the leader had applied no command");
@@ -135,7 +135,6 @@ static void watch_lag(struct cluster *c, void *argument)
                      names_of(behind).text, index, seconds(sim_now()),
                      watch->leader, seconds(watch->begins));
     }
-    free(watch);
 }
 
 /* ---- Leaders -------------------------------------------------------------*/
@@ -144,7 +143,7 @@ static void watch_lag(struct cluster *c, void *argument)
  * lab_state() are optional, so the verdict must not depend on them. */
 static void watch_role(struct cluster *c, void *argument)
 {
-    struct watch *watch = argument;
+    OWNED struct watch *watch = argument;
     int server = __builtin_ctz(watch->servers);
     struct raft_state first = state_of(c, server);
 
@@ -160,7 +159,6 @@ static void watch_role(struct cluster *c, void *argument)
                          seconds(sim_now()));
         }
     }
-    free(watch);
 }
 
 /* ---- Answers -------------------------------------------------------------*/
@@ -169,7 +167,7 @@ static void watch_role(struct cluster *c, void *argument)
  * begins together with the span is made a moment later. */
 static void watch_answers(struct cluster *c, void *argument)
 {
-    struct watch *watch = argument;
+    OWNED struct watch *watch = argument;
     while (wait_to_look(watch->ends) && !is_waived) {
         for (const struct client *client = c->lab->clients->youngest; client;
              client = client->older) {
@@ -186,7 +184,6 @@ static void watch_answers(struct cluster *c, void *argument)
             }
         }
     }
-    free(watch);
 }
 
 /* ---- Steps ---------------------------------------------------------------*/

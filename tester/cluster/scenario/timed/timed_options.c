@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "tester/cluster/harness/message_faults.h"
 #include "tester/cluster/scenario/format/aliases.h"
 #include "tester/util/text.h"
@@ -416,11 +417,9 @@ static bool read_timed(struct building *b, struct fault_option option)
                                  .part = timed_options[option.kind].part};
     building_begin_option(b, timed_options[option.kind].name, option.text);
 
-    char *text = lab_xstrdup(option.text);
-    bool ok = read_when(b, split_at(text, '@')) &&
-              timed_options[option.kind].read(b, text, step);
-    free(text);
-    return ok;
+    OWNED char *text = lab_xstrdup(option.text);
+    return read_when(b, split_at(text, '@')) &&
+           timed_options[option.kind].read(b, text, step);
 }
 
 /* Demands come last, because they depend on the load. */

@@ -212,18 +212,16 @@ static json_t *labs_of(const struct term *term, bool needs_news)
 
 static bool has_uploads(const struct term *term)
 {
-    json_t *labs = labs_of(term, false);
-    bool has = json_object_size(labs) > 0;
-    json_decref(labs);
-
-    if (!has) {
-        OWNED char *advice = term_names_advice(term);
-        complain(
-            "there is nothing to grade; put a download into %s/" COURSE_UPLOADS
-            "/DEADLINE/, where %s",
-            term->course.folder, advice);
+    json_auto_t *labs = labs_of(term, false);
+    if (json_object_size(labs) > 0) {
+        return true;
     }
-    return has;
+
+    OWNED char *advice = term_names_advice(term);
+    complain("there is nothing to grade; put a download into %s/" COURSE_UPLOADS
+             "/DEADLINE/, where %s",
+             term->course.folder, advice);
+    return false;
 }
 
 static bool convert(const struct term *term)

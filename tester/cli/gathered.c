@@ -66,14 +66,15 @@ static bool has_content(const char *path, struct bytes content)
 
 static bool claim_files(const struct files *files, const char *folder)
 {
-    bool is_claimed = true;
-    for (size_t i = 0; is_claimed && i < files->count; i++) {
+    for (size_t i = 0; i < files->count; i++) {
         OWNED char *path = text_of("%s/%s", folder, files->at[i].name);
         bool loses_nothing =
             has_content(path, files->at[i].content) && !outputs_is_spared(path);
-        is_claimed = loses_nothing || outputs_claim(path, &copy_kind, "-o");
+        if (!loses_nothing && !outputs_claim(path, &copy_kind, "-o")) {
+            return false;
+        }
     }
-    return is_claimed;
+    return true;
 }
 
 static bool write_list(const struct files *files, const char *folder)

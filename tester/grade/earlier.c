@@ -153,12 +153,12 @@ static bool move(const char *out, const char *from, const char *to,
     OWNED char *old = text_of("%s/%s/%s", out, from, name);
     OWNED char *folder = text_of("%s/%s", out, to);
     OWNED char *new = text_of("%s/%s", folder, name);
-    bool ok = access(old, F_OK) != 0 ||
-              (make_folder(folder) && rename(old, new) == 0);
-    if (!ok) {
+    if (access(old, F_OK) == 0 &&
+        (!make_folder(folder) || rename(old, new) != 0)) {
         complain("cannot move %s into %s: %s", old, folder, strerror(errno));
+        return false;
     }
-    return ok;
+    return true;
 }
 
 bool earlier_set_aside(const char *out, const char *name)
@@ -215,16 +215,17 @@ static bool copy_program(const char *to)
 static bool keep_scenarios(const struct rubric *rubric, const char *out,
                            const char *name)
 {
-    bool ok = true;
-    for (size_t i = 0; ok && i < rubric->count; i++) {
+    for (size_t i = 0; i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
         if (item->kind == ITEM_SCENARIO) {
             OWNED char *copy = kept_rubric_scenario(name, item->tests[0]->name);
             OWNED char *text = scenario_text_of(item->tests[0]);
-            ok = file_write(out, copy, bytes_of_text(text));
+            if (!file_write(out, copy, bytes_of_text(text))) {
+                return false;
+            }
         }
     }
-    return ok;
+    return true;
 }
 
 bool earlier_keep_terms(const struct terms *terms, const char *programs)

@@ -160,13 +160,13 @@ static bool has_room_for_student(const char *out)
 {
     struct stat status;
     OWNED char *path = text_of("%s/student", out);
-    bool has = lstat(path, &status) != 0 ||
-               (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
-    if (!has) {
+    if (lstat(path, &status) == 0 &&
+        (stat(path, &status) != 0 || !S_ISDIR(status.st_mode))) {
         complain("--out needs %s as a folder; move it, or name another folder",
                  path);
+        return false;
     }
-    return has;
+    return true;
 }
 
 bool grade_folder_is_usable(const char *out, const struct rubric *rubric)

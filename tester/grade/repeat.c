@@ -38,15 +38,15 @@ static bool remember_finding(const struct options *again, const json_t *found,
     char error[SCENARIO_ERROR_BYTES];
     OWNED char *path = text_of("%s/search.json", folder);
     struct scenario scenario;
-    bool is_kept = json_dump_file(found, path, JSON_INDENT(1)) == 0 &&
-                   scenario_read(path, &scenario, error);
-    if (is_kept) {
-        struct lab_test test = scenario_as_test(path, path, &scenario);
-        last_failure_save(again, &test, again->seed, "", code);
-        scenario_release(&scenario);
+    if (json_dump_file(found, path, JSON_INDENT(1)) != 0 ||
+        !scenario_read(path, &scenario, error)) {
+        return false;
     }
 
-    return is_kept;
+    struct lab_test test = scenario_as_test(path, path, &scenario);
+    last_failure_save(again, &test, again->seed, "", code);
+    scenario_release(&scenario);
+    return true;
 }
 
 bool repeat_remember(const struct terms *terms, const json_t *row)

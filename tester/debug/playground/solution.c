@@ -53,16 +53,17 @@ static bool build_and_check(const struct options *options, const char *cache,
     struct options build = to_build(options), built = *options;
     build.output_path = built.impl = draft;
     folder_clear(cache, "*.so");
-    bool usable = building_run(&build) == STATUS_PASSED &&
-                  implementation_open(&built, &impl);
-    if (usable) {
-        implementation_close(&impl);
-        if (rename(draft, plugin) != 0) {
-            complain("cannot write %s: %s", plugin, strerror(errno));
-            usable = false;
-        }
+    if (building_run(&build) != STATUS_PASSED ||
+        !implementation_open(&built, &impl)) {
+        return false;
     }
-    return usable;
+
+    implementation_close(&impl);
+    if (rename(draft, plugin) != 0) {
+        complain("cannot write %s: %s", plugin, strerror(errno));
+        return false;
+    }
+    return true;
 }
 
 bool solution_open(const struct options *options, const struct digest *stamp,
@@ -75,13 +76,14 @@ bool solution_open(const struct options *options, const struct digest *stamp,
         return false; /* solution_stamp() has said why */
     }
     OWNED char *plugin = text_of("%s/%s.so", cache, stamp->hex);
-    bool opened = (access(plugin, F_OK) == 0 ||
-                   build_and_check(options, cache, plugin)) &&
-                  implementation_open_unprobed(plugin, false, impl);
-    if (opened) {
-        implementation_name(impl, options->impl);
+    if ((access(plugin, F_OK) != 0 &&
+         !build_and_check(options, cache, plugin)) ||
+        !implementation_open_unprobed(plugin, false, impl)) {
+        return false;
     }
-    return opened;
+
+    implementation_name(impl, options->impl);
+    return true;
 }
 
 void solution_variables(const struct options *options,

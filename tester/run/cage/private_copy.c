@@ -62,12 +62,11 @@ static bool make_link(const struct private_copy *copy, const char *folder)
 {
     OWNED char *path = text_of("%s/" PRIVATE_COPY_LINK, folder);
     OWNED char *place = make_place(copy, path);
-    bool is_made = place && symlink(copy->files, place) == 0;
-    if (!is_made) {
+    if (!place || symlink(copy->files, place) != 0) {
         complain_of_writing(copy);
+        return false;
     }
-
-    return is_made;
+    return true;
 }
 
 bool private_copy_open(struct private_copy *copy, const char *folder)

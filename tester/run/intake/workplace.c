@@ -34,12 +34,11 @@ static bool add_file(const struct reader *reader, const char *inner,
     OWNED char *joined = text_of("%s%s", reader->prefix, inner);
     OWNED char *name = name_tidy(joined);
 
-    bool added = upload_add_file(reader->upload, path, name, about);
-    if (!added) {
+    if (!upload_add_file(reader->upload, path, name, about)) {
         complain("cannot read %s: %s", path, strerror(errno));
+        return false;
     }
-
-    return added;
+    return true;
 }
 
 /* A learner's first lab has the later ones in its subfolders. */
@@ -62,17 +61,19 @@ static bool read_entry(const struct reader *reader, const char *inner,
     bool takes_units = !is_linked && reader->place->units[0] == '\0';
 
     /* An editor's temporary file may be gone by now, and a link may dangle. */
-    bool counts = !name_is_ignored(name) && lstat(path, &link) == 0 &&
-                  stat(path, &about) == 0;
-    bool read = true;
-    if (counts && S_ISDIR(about.st_mode)) {
-        read = is_linked || holds_no_work(inner, path) ||
-               read_folder(reader, inner, S_ISLNK(link.st_mode));
-    } else if (counts && (takes_units || !name_is_unit(name))) {
-        read = add_file(reader, inner, &about);
+    if (name_is_ignored(name) || lstat(path, &link) != 0 ||
+        stat(path, &about) != 0) {
+        return true;
     }
 
-    return read;
+    if (S_ISDIR(about.st_mode)) {
+        return is_linked || holds_no_work(inner, path) ||
+               read_folder(reader, inner, S_ISLNK(link.st_mode));
+    }
+    if (takes_units || !name_is_unit(name)) {
+        return add_file(reader, inner, &about);
+    }
+    return true;
 }
 
 static bool read_folder(const struct reader *reader, const char *inner,
@@ -120,12 +121,13 @@ bool workplace_read(struct upload *upload, const struct lab_place *places,
     upload_begin(upload);
     upload->keeps_archives_closed = true;
 
-    bool read = true;
-    for (size_t i = 0; read && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         OWNED char *prefix =
             count > 1 ? text_of("%s/", places[i].lab) : lab_xstrdup("");
         struct reader reader = {upload, &places[i], prefix};
-        read = read_folder(&reader, "", false) && read_named_units(&reader);
+        if (!read_folder(&reader, "", false) || !read_named_units(&reader)) {
+            return false;
+        }
     }
-    return read;
+    return true;
 }

@@ -215,24 +215,26 @@ static bool change_test(const struct change *c, const char *part,
     const json_t *points =
         json_object_size(value) == 1 ? json_object_get(value, "points") : value;
     double number = json_number_value(points);
-    bool ok = false;
     if (item == end) {
         OWNED char *members = setting_names(IN_PART);
-        wrong(c, place,
-              "unknown member; allowed here: %s gate, and the names of the "
-              "part's tests",
-              members);
-    } else if (json_is_null(value)) {
-        ok = true; /* see is_removed() */
-    } else if (json_is_number(points) && number >= 0 && number <= 1000) {
-        item->points = round(100 * number) / 100;
-        ok = true;
-    } else {
-        wrong(c, place,
-              "must be the test's points, from 0 to 1000, or null to leave "
-              "the test out");
+        return wrong(
+            c, place,
+            "unknown member; allowed here: %s gate, and the names of the "
+            "part's tests",
+            members);
     }
-    return ok;
+    if (json_is_null(value)) {
+        return true; /* see is_removed() */
+    }
+    if (!json_is_number(points) || number < 0 || number > 1000) {
+        return wrong(
+            c, place,
+            "must be the test's points, from 0 to 1000, or null to leave "
+            "the test out");
+    }
+
+    item->points = round(100 * number) / 100;
+    return true;
 }
 
 /* Make a gate of the part's tests that a pattern names. False: it names none.
@@ -256,18 +258,18 @@ static bool change_gate(const struct change *c, const char *part)
     struct range range = range_of(c->rubric, part);
     json_t *own = json_object_get(json_object_get(c->parts, part), "gate");
     json_auto_t *patterns = json_array();
-    bool ok = true;
     for (size_t i = range.first; own && i < range.end; i++) {
         c->rubric->items[i].gate = false;
     }
     if (!json_is_null(own)) {
         append_all(patterns, own ? own : json_object_get(c->gates, part));
     }
-    for (size_t i = 0; ok && i < json_array_size(patterns); i++) {
-        ok = mark_gate(c->rubric, range, json_array_get(patterns, i)) || !own ||
-             wrong(c, part, "\"gate\" must name tests of this part");
+    for (size_t i = 0; i < json_array_size(patterns); i++) {
+        if (!mark_gate(c->rubric, range, json_array_get(patterns, i)) && own) {
+            return wrong(c, part, "\"gate\" must name tests of this part");
+        }
     }
-    return ok;
+    return true;
 }
 
 static bool change_tests(const struct change *c)

@@ -12,8 +12,7 @@ static bool check_hidden(const struct course *course, struct rubric *rubric)
 {
     OWNED char *given = text_of("%s/hidden", course->folder);
     OWNED char *folder = realpath(given, NULL);
-    bool hidden = true;
-    for (size_t i = 0; folder && hidden && i < rubric->count; i++) {
+    for (size_t i = 0; folder && i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
         const char *path =
             item->kind == ITEM_SCENARIO ? item->tests[0]->name : "";
@@ -23,10 +22,10 @@ static bool check_hidden(const struct course *course, struct rubric *rubric)
                      "%s%s is visible in part %s; give that part a "
                      "\"visibility\", or move the file out of hidden/",
                      given, path + strlen(folder), item->part);
-            hidden = false;
+            return false;
         }
     }
-    return hidden;
+    return true;
 }
 
 /* A handout has only the visible tests, and an autograder only the graded. */

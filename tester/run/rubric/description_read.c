@@ -193,21 +193,20 @@ static bool check_own(const json_t *lab, const char *folder, char *error)
                  folder, member_at(lab, "needs", 0) ? "needs" : "built_in");
         return false;
     }
-    bool ok = true;
     for (size_t k = 0; k < countof(lists); k++) {
-        for (size_t i = 0; ok && member_at(lab, lists[k], i); i++) {
+        for (size_t i = 0; member_at(lab, lists[k], i); i++) {
             struct stat status;
             OWNED char *file =
                 text_of("%s/%s", folder, description_word(lab, lists[k], i));
-            ok = stat(file, &status) == 0 && S_ISREG(status.st_mode);
-            if (!ok) {
+            if (stat(file, &status) != 0 || !S_ISREG(status.st_mode)) {
                 snprintf(error, DESCRIPTION_ERROR_BYTES,
                          "%s/" DESCRIPTION_FILE ": .%s: there is no file %s",
                          folder, lists[k], file);
+                return false;
             }
         }
     }
-    return ok;
+    return true;
 }
 
 json_t *description_read(const char *folder, const char *name,

@@ -32,13 +32,18 @@ static char *typed_folder(const char *path, const struct submission *submission)
 /* Then the compiler and gdb name the files that the user edits. */
 static bool can_stay(const char *typed, const struct submission *submission)
 {
-    bool can = submission->verbatim;
-    for (size_t i = 0; can && i < submission->files.count; i++) {
+    if (!submission->verbatim) {
+        return false;
+    }
+
+    for (size_t i = 0; i < submission->files.count; i++) {
         struct stat about;
         OWNED char *path = text_of("%s%s", typed, submission->files.at[i].name);
-        can = lstat(path, &about) == 0 && S_ISREG(about.st_mode);
+        if (lstat(path, &about) != 0 || !S_ISREG(about.st_mode)) {
+            return false;
+        }
     }
-    return can;
+    return true;
 }
 
 static int build_submission(const struct options *options, const char *scratch,

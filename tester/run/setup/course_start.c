@@ -49,11 +49,11 @@ static bool make(const char *folder, const char *name, const char *text)
         return file_write(folder, name, bytes_of_text(text));
     }
     OWNED char *path = text_of("%s/%s", folder, name);
-    bool made = mkdir(path, 0777) == 0;
-    if (!made) {
+    if (mkdir(path, 0777) != 0) {
         complain("cannot make the folder %s: %s", path, strerror(errno));
+        return false;
     }
-    return made;
+    return true;
 }
 
 /* This also covers the rubrics and hidden tests that the staff add later. */

@@ -174,14 +174,14 @@ static bool is_worth_asking(const struct course *course, const char *lab,
     }
 
     OWNED char *root = program_root(), *shipped = text_of("%s/course", root);
-    bool is = true;
-    for (int i = 2; is && i < question.count; i++) {
+    for (int i = 2; i < question.count; i++) {
         const char *word = question.at[i];
-        is = strpbrk(word, "*?[") || strcmp(word, lab) == 0 ||
-             tests_mention(shipped, lab, word);
+        if (!strpbrk(word, "*?[") && strcmp(word, lab) != 0 &&
+            !tests_mention(shipped, lab, word)) {
+            return false;
+        }
     }
-
-    return is;
+    return true;
 }
 
 /* The first lab that knows all words of the question, or NULL. */

@@ -143,14 +143,13 @@ static struct nearby among_labs(const char *top, const struct code_ran *code)
 static bool is_in_checkout(void)
 {
     OWNED char *path = getcwd(NULL, 0);
-    bool is_inside = false;
-
-    for (char *slash; path && !is_inside && (slash = strrchr(path, '/'));) {
-        is_inside = file_exists(path, "tester/cli/commands.def");
+    for (char *slash; path && (slash = strrchr(path, '/'));) {
+        if (file_exists(path, "tester/cli/commands.def")) {
+            return true;
+        }
         *slash = '\0';
     }
-
-    return is_inside;
+    return false;
 }
 
 static struct nearby among_sources(const char *folder,

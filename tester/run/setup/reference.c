@@ -19,12 +19,13 @@ char *reference_path(const char *name, bool race)
 
 static bool is_copy_of(const struct hash *plugin, const char *name)
 {
-    bool is_copy = false;
-    for (int race = 0; race < 2 && !is_copy; race++) {
+    for (int race = 0; race < 2; race++) {
         OWNED char *path = reference_path(name, race);
-        is_copy = strcmp(hash_file_or_empty(path).text, plugin->text) == 0;
+        if (strcmp(hash_file_or_empty(path).text, plugin->text) == 0) {
+            return true;
+        }
     }
-    return is_copy;
+    return false;
 }
 
 bool reference_has_copy(const char *path, unsigned roles)

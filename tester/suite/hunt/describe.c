@@ -214,11 +214,11 @@ static bool keep_whole(const struct hunt *hunt, struct story *story,
 static bool remove_if_written(const char *stem, const char *suffix)
 {
     OWNED char *path = text_of("%s.%s", stem, suffix);
-    bool removed = unlink(path) == 0 || errno == ENOENT;
-    if (!removed) {
+    if (unlink(path) != 0 && errno != ENOENT) {
         complain("cannot remove %s: %s", path, strerror(errno));
+        return false;
     }
-    return removed;
+    return true;
 }
 
 static bool shrink_and_draw(struct description *t, struct story *story)

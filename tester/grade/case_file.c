@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "tester/grade/case_picture.h"
+#include "tester/grade/inventory.h"
 #include "tester/labs/registry.h"
 #include "tester/run/intake/packing.h"
 #include "tester/run/setup/options.h"
@@ -152,6 +153,7 @@ bool case_write(struct candidate *candidate, const struct mark *mark)
                         json_boolean(item->state_warns));
     candidate_stamp(candidate, facts);
     add_scenario(&files, mark);
+    bool written = true;
     if (json_object_get(facts, "hash") &&
         !(candidate->budget && budget_is_spent(candidate->budget)) &&
         member_number(facts, "steps") <= TAPE_STEPS_MAX) {
@@ -159,12 +161,12 @@ bool case_write(struct candidate *candidate, const struct mark *mark)
                                 files_text(&files, "scenario.json"), tape));
         if (add_tail(candidate, &files, tape) &&
             (item->feedback == FEEDBACK_PICTURE || candidate->student)) {
-            case_picture_draw(candidate, tape, mark);
+            written = case_picture_draw(candidate, tape, mark);
         }
         unlink(tape);
     }
     add_facts(&files, facts, candidate->terms);
-    bool written = !packing_load() || pack(&files, folder, mark);
+    written = written && (!packing_load() || pack(&files, folder, mark));
     json_decref(facts);
     files_free(&files);
     free(folder);
@@ -182,7 +184,8 @@ bool case_take_over(const struct mark *mark, const char *from, const char *to)
         char *name = text_of(
             "%s%s", i < 2 && item_is_open(mark->item) ? "student/" : "", file);
         char *path = text_of("%s/%s", from, name);
-        if (file[0] != '\0' && access(path, F_OK) == 0) {
+        if (file[0] != '\0' && access(path, F_OK) == 0 &&
+            !inventory_disowns(from, name)) {
             ok = file_duplicate(path, to, name);
         } else {
             json_object_del(failure, members[i]);

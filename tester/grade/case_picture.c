@@ -110,7 +110,7 @@ static char *plain_page(const char *tape, const struct mark *mark)
 }
 
 /* The class page shows staff the pictures that students do not get. */
-void case_picture_draw(struct candidate *candidate, const char *tape,
+bool case_picture_draw(struct candidate *candidate, const char *tape,
                        const struct mark *mark)
 {
     OWNED char *page = claim_explanation(candidate, mark)
@@ -118,7 +118,7 @@ void case_picture_draw(struct candidate *candidate, const char *tape,
                            : NULL;
     page = page ? page : plain_page(tape, mark);
     if (!page) {
-        return;
+        return true;
     }
 
     candidate_scrub(candidate, page);
@@ -129,7 +129,7 @@ void case_picture_draw(struct candidate *candidate, const char *tape,
     OWNED char *folder = text_of("%s%s", candidate->terms->options.grade.out,
                                  is_shown ? "/student" : "");
     OWNED char *name = text_of("case-%s.html", mark->item->name);
-    bool is_written = file_write(folder, name, bytes_of_text(page));
     member_set_text(failure_of(mark), is_shown ? "picture" : "staff_picture",
-                    is_written ? name : NULL);
+                    name);
+    return file_write(folder, name, bytes_of_text(page));
 }

@@ -7,8 +7,9 @@
 #include "tester/grade/sheet.h"
 
 /* Draw a mark's failure, which is on this tape, into --out, and name the file
- * in the failure. Whatever goes wrong, there is only no picture. */
-void case_picture_draw(struct candidate *candidate, const char *tape,
-                       const struct mark *mark);
+ * in the failure. A run that cannot be drawn only has no picture. False: a line
+ * says why the file cannot be written. */
+[[nodiscard]] bool case_picture_draw(struct candidate *candidate,
+                                     const char *tape, const struct mark *mark);
 
 #endif

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/owned.h"
+#include "tester/grade/inventory.h"
 #include "tester/grade/kept_rubric.h"
 #include "tester/grade/remarks.h"
 #include "tester/run/cage/sources.h"
@@ -15,30 +16,14 @@
 #include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
-static bool make_folder(const char *path)
-{
-    return mkdir(path, 0777) == 0 || errno == EEXIST;
-}
-
 char *earlier_keep_report(const char *out, const char *name)
 {
-    OWNED char *from = text_of("%s/reports/%s", out, name);
-    char *folder = text_of("%s/earlier", out), *to = NULL;
-    bool possible = make_folder(folder), moved = false;
-    text_add(&folder, "/%s", name);
-    possible = possible && make_folder(folder);
-    for (unsigned number = 1; possible && !moved; number++) {
+    OWNED char *from = text_of("%s/reports/%s", out, name), *to = NULL;
+    for (unsigned number = 1; !to || access(to, F_OK) == 0; number++) {
         free(to);
-        to = text_of("%s/%u", folder, number);
-        moved = rename(from, to) == 0;
-        possible = moved || errno == ENOTEMPTY || errno == EEXIST;
+        to = text_of("%s/earlier/%s/%u", out, name, number);
     }
-    if (!moved) {
-        complain("cannot move %s into %s: %s", from, folder, strerror(errno));
-        free(to);
-    }
-    free(folder);
-    return moved ? to : NULL;
+    return file_move(from, to) ? lab_xstrdup(to) : NULL;
 }
 
 /* All that may have a report on this submission, with the newest last. */
@@ -67,7 +52,10 @@ json_t *earlier_find_report(const char *out, const char *name,
     json_t *found = NULL;
     for (int i = folders.count; i-- > 0;) {
         char *path = text_of("%s/report.json", folders.at[i]);
-        json_t *report = found ? NULL : file_json(path);
+        json_t *report =
+            found || inventory_disowns(folders.at[i], "report.json")
+                ? NULL
+                : file_json(path);
         if (report && fits(report, wanted)) {
             found = json_incref(report);
             if (folder) {
@@ -151,14 +139,8 @@ static bool move(const char *out, const char *from, const char *to,
                  const char *name)
 {
     OWNED char *old = text_of("%s/%s/%s", out, from, name);
-    OWNED char *folder = text_of("%s/%s", out, to);
-    OWNED char *new = text_of("%s/%s", folder, name);
-    if (access(old, F_OK) == 0 &&
-        (!make_folder(folder) || rename(old, new) != 0)) {
-        complain("cannot move %s into %s: %s", old, folder, strerror(errno));
-        return false;
-    }
-    return true;
+    OWNED char *new = text_of("%s/%s/%s", out, to, name);
+    return access(old, F_OK) != 0 || file_move(old, new);
 }
 
 bool earlier_set_aside(const char *out, const char *name)
@@ -228,23 +210,52 @@ static bool keep_scenarios(const struct rubric *rubric, const char *out,
     return true;
 }
 
-bool earlier_keep_terms(const struct terms *terms, const char *programs)
+char *earlier_program_folder(const struct terms *terms, const char *programs)
 {
-    const char *out = terms->options.grade.out;
-    OWNED char *folder = text_of("%s/programs/%s", programs, terms->build);
-    OWNED char *program = text_of("%s/raftlab", folder);
-    OWNED char *name = text_of("rubrics/%s.json", terms->hash.hex);
-    json_auto_t *rubric = rubric_expanded(&terms->rubric);
+    return text_of("%s/programs/%s", programs, terms->build);
+}
+
+#define RUBRIC_FILE "rubrics/%s.json"
+
+char *earlier_rubric_path(const struct terms *terms)
+{
+    return text_of("%s/" RUBRIC_FILE, terms->options.grade.out,
+                   terms->hash.hex);
+}
+
+json_t *earlier_rubric(const struct terms *terms)
+{
+    json_t *rubric = rubric_expanded(&terms->rubric);
     json_object_del(rubric,
                     "secret"); /* more people read grades than rubrics */
-    bool ok = keep_scenarios(&terms->rubric, out, name) &&
-              file_format(out, name, text_write_json, rubric) &&
-              (access(program, X_OK) == 0 || copy_program(folder));
-    if (ok && chmod(program, 0755) != 0) { /* as on a FAT drive */
+    return rubric;
+}
+
+static bool keep_program(const char *folder)
+{
+    if (!inventory_matches(folder) &&
+        !(copy_program(folder) && inventory_keep(folder))) {
+        return false;
+    }
+
+    OWNED char *program = text_of("%s/raftlab", folder);
+    if (access(program, X_OK) != 0 && chmod(program, 0755) != 0) {
+        /* as on a FAT drive */
         remark(REMARK_INPUT, NULL, "cannot make %s executable: %s", program,
                strerror(errno));
     }
-    return ok;
+    return true;
+}
+
+bool earlier_keep_terms(const struct terms *terms, const char *programs)
+{
+    const char *out = terms->options.grade.out;
+    OWNED char *folder = earlier_program_folder(terms, programs);
+    OWNED char *name = text_of(RUBRIC_FILE, terms->hash.hex);
+    json_auto_t *rubric = earlier_rubric(terms);
+    return keep_scenarios(&terms->rubric, out, name) &&
+           file_format(out, name, text_write_json, rubric) &&
+           keep_program(folder);
 }
 
 json_t *earlier_rubrics(const char *out)

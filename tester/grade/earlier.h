@@ -12,8 +12,9 @@
 char *earlier_keep_report(const char *out, const char *name);
 
 /* The newest report on a submission that fits, whether it is the present one or
- * was replaced or set aside. The caller owns it, and frees *folder unless that
- * argument is NULL. NULL: there is none; nothing is printed. */
+ * was replaced or set aside, unless its inventory disowns it. The caller owns
+ * it, and frees *folder unless that argument is NULL. NULL: there is none;
+ * nothing is printed. */
 json_t *earlier_find_report(const char *out, const char *name,
                             bool (*fits)(const json_t *report,
                                          const void *wanted),
@@ -38,6 +39,12 @@ json_t *earlier_report_with_hash(const char *out, const char *hash);
  * programs/BUILD/ in the second folder. */
 [[nodiscard]] bool earlier_keep_terms(const struct terms *terms,
                                       const char *programs);
+
+/* That folder, the path of that rubric, and its content. The caller owns them.
+ */
+char *earlier_program_folder(const struct terms *terms, const char *programs);
+char *earlier_rubric_path(const struct terms *terms);
+json_t *earlier_rubric(const struct terms *terms);
 
 /* A list of all files in OUT/rubrics, which the caller owns. It prints nothing.
  */

@@ -124,14 +124,39 @@ json_t *file_json(const char *path)
     return json;
 }
 
-/* Whoever opens the path next reports what has failed here. */
-static void make_parents(char *path)
+/* False: errno says why one is missing. */
+static bool make_parents(char *path)
 {
-    for (char *at = strchr(path + 1, '/'); at; at = strchr(at + 1, '/')) {
+    bool ok = true;
+    for (char *at = strchr(path + 1, '/'); ok && at; at = strchr(at + 1, '/')) {
         *at = '\0';
-        mkdir(path, 0777);
+        int error = mkdir(path, 0777) == 0 ? 0 : errno;
+        ok = error == 0 || error == EEXIST || access(path, F_OK) == 0;
+        errno = error;
         *at = '/';
     }
+    return ok;
+}
+
+static char *last_failure;
+
+const char *file_last_failure(void)
+{
+    return last_failure;
+}
+
+/* Takes over the text. */
+static void note_failure(char *text)
+{
+    complain("%s", text);
+    free(last_failure);
+    last_failure = text;
+}
+
+static bool cannot_write(const char *path)
+{
+    note_failure(text_of("cannot write %s: %s", path, strerror(errno)));
+    return false;
 }
 
 bool file_replace(const char *path, struct bytes content)
@@ -141,18 +166,14 @@ bool file_replace(const char *path, struct bytes content)
     if (written && content.size > 0) {
         fwrite(content.data, 1, content.size, file.stream);
     }
-    written = written && new_file_keep(&file) == LAB_OK;
-    if (!written) {
-        complain("cannot write %s: %s", path, strerror(errno));
-    }
-    return written;
+    return (written && new_file_keep(&file) == LAB_OK) || cannot_write(path);
 }
 
 bool file_write(const char *folder, const char *name, struct bytes content)
 {
     char *path = text_of("%s/%s", folder, name);
-    make_parents(path);
-    bool written = file_replace(path, content);
+    bool written =
+        make_parents(path) ? file_replace(path, content) : cannot_write(path);
     free(path);
     return written;
 }
@@ -177,18 +198,36 @@ bool file_format(const char *folder, const char *name,
     return written;
 }
 
+bool file_move(const char *from, const char *to)
+{
+    char *path = lab_xstrdup(to);
+    bool moved = make_parents(path) && rename(from, to) == 0;
+    if (!moved) {
+        note_failure(
+            text_of("cannot move %s to %s: %s", from, to, strerror(errno)));
+    }
+    free(path);
+    return moved;
+}
+
+bool file_copy(const char *from, const char *folder, const char *name)
+{
+    struct bytes content;
+    if (!file_read(from, SIZE_MAX, &content)) {
+        complain("cannot read %s: %s", from, strerror(errno));
+        return false;
+    }
+
+    bool written = file_write(folder, name, content);
+    bytes_free(&content);
+    return written;
+}
+
 bool file_duplicate(const char *from, const char *folder, const char *name)
 {
-    struct bytes content = {NULL, 0};
     char *path = text_of("%s/%s", folder, name);
     make_parents(path);
-    bool done = link(from, path) == 0;
-    if (!done && file_read(from, SIZE_MAX, &content)) {
-        done = file_write(folder, name, content);
-    } else if (!done) {
-        complain("cannot read %s: %s", from, strerror(errno));
-    }
-    bytes_free(&content);
+    bool done = link(from, path) == 0 || file_copy(from, folder, name);
     free(path);
     return done;
 }

@@ -63,6 +63,10 @@ void listing_free(struct listing *listing);
 /* The count that a listing of the folder would have. */
 int folder_count(const char *path);
 
+/* The line of the last write or move below that has failed in this process,
+ * borrowed until the next one fails; NULL if none has. */
+const char *file_last_failure(void);
+
 /* The others print a line if they fail. */
 
 /* The file appears complete or not at all. */
@@ -78,7 +82,13 @@ bool file_format(const char *folder, const char *name,
  */
 int folder_hold(const char *path);
 
-/* Make a hard link, or else a copy, as folder/name; its folders are made. */
+/* Rename a file or a folder; the folders of its new path are made. */
+bool file_move(const char *from, const char *to);
+
+/* Make a copy as folder/name; its folders are made. */
+bool file_copy(const char *from, const char *folder, const char *name);
+
+/* The same, but a hard link will do. */
 bool file_duplicate(const char *from, const char *folder, const char *name);
 
 /* The same for each file below a folder that is not hidden, into another. A

@@ -16,7 +16,8 @@ struct batch {
     const char *out;      /* gets the files for the whole class */
     const char *programs; /* gets the copy of this program: earlier.h */
     enum reruns reruns;
-    bool is_preview; /* nothing is written */
+    bool is_preview;        /* nothing is written */
+    const json_t *recorded; /* as in struct regrading */
 
     json_t *class; /* outputs.h, but without "remarks" */
     json_t *rows;  /* its row for the name of each submission */

@@ -45,7 +45,7 @@ static json_t *check_one(void *context, size_t number)
     return opened ? summary : NULL;
 }
 
-static void print_one(void *context, size_t number, const json_t *result)
+static bool print_one(void *context, size_t number, const json_t *result)
 {
     const struct check *check = context;
     const char *note = member_text(result, "note");
@@ -54,6 +54,7 @@ static void print_one(void *context, size_t number, const json_t *result)
            check->roster->students[number]->name, note[0] ? ": " : "", note);
     text_print_lines("                    ", member_text(result, "files"),
                      stdout);
+    return true;
 }
 
 int batch_check(struct terms *terms, const struct records *records)

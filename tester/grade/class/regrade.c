@@ -15,6 +15,7 @@
 #include "tester/grade/earlier.h"
 #include "tester/grade/grade_folder.h"
 #include "tester/grade/grading.h"
+#include "tester/grade/inventory.h"
 #include "tester/grade/sheet.h"
 #include "tester/grade/status.h"
 #include "tester/run/intake/submission.h"
@@ -84,6 +85,11 @@ static bool is_decided(const struct regrading *task, const json_t *report)
 {
     return task->reruns != RERUN_DOUBTFUL ||
            member_number(report, "not_judged") == 0;
+}
+
+static bool is_of_term(const struct regrading *task)
+{
+    return task->terms->options.term.deadline != NULL;
 }
 
 static bool log_to(const char *folder)
@@ -157,7 +163,8 @@ json_t *regrade_recall(const struct regrading *task)
         (json_object_get(summary, "score") || task->reruns != RERUN_DOUBTFUL) &&
         is_decided(task, summary) &&
         member_is(kept, "inputs", inputs_of(task, folder).text) &&
-        !(terms->options.grade.key && seal_flaw(kept, &terms->key));
+        !(terms->options.grade.key && seal_flaw(kept, &terms->key)) &&
+        (!is_of_term(task) || inventory_matches(folder));
     summary = is_valid ? json_incref(summary) : NULL;
     member_set_text(summary, "work", "kept");
     json_object_del(summary, "again");
@@ -211,6 +218,7 @@ struct reuse {
     json_t *old;
     bool stands;       /* nothing about it has changed */
     const char *again; /* why its runs cannot be used */
+    bool has_log;      /* messages no longer reach the terminal */
     struct earlier_grade earlier;
 };
 
@@ -322,6 +330,7 @@ static json_t *grade_again(const struct regrading *task, const char *folder,
         return NULL;
     }
 
+    reuse->has_log = true;
     json_t *report = grading_run(&terms, task->student->standing,
                                  earlier->report ? earlier : NULL);
     if (earlier->report && earlier->has_run) {
@@ -338,34 +347,108 @@ static bool has_feedback(const json_t *report, const char *folder)
            file_json(text_of("%s/" GRADE_FEEDBACK_JSON, folder));
 }
 
-json_t *regrade(const struct regrading *task)
+static json_t *obstacle(const char *line)
+{
+    return json_pack("{s:o}", REGRADE_OBSTACLE, text_json(line));
+}
+
+static bool has_hash_of(const json_t *report, const void *upload)
+{
+    return member_is(report, "sources_hash",
+                     member_text(upload, "sources_hash"));
+}
+
+/* Another program might score the same upload differently. */
+static bool has_lost_runs(const struct regrading *task)
+{
+    const struct student *student = task->student;
+    const json_t *upload = json_object_get(
+        json_object_get(task->recorded, "uploads"), student->name);
+    if ((student->path[0] != '\0' && task->reruns != RERUN_NONE) ||
+        !json_object_get(upload, "sources_hash") ||
+        !has_hash_of(student->facts, upload)) {
+        return false;
+    }
+
+    return !earlier_find_report(task->terms->options.grade.out, student->name,
+                                has_hash_of, upload, NULL);
+}
+
+static json_t *lost_runs(const struct regrading *task, const char *folder)
+{
+    const char *deadline = task->terms->options.term.deadline;
+    return obstacle(text_of(
+        "%s is missing or damaged; restore it from a backup or from git, or %s "
+        "%s to run its tests again",
+        folder,
+        task->student->path[0] != '\0'
+            ? "add --rerun"
+            : "put the download into uploads, and add --rerun",
+        deadline));
+}
+
+static json_t *reuse_or_grade(const struct regrading *task, const char *folder,
+                              struct reuse *reuse)
 {
     const struct student *student = task->student;
     const char *out = task->terms->options.grade.out;
-    char *folder = folder_of(out, student);
     if (!task->is_preview && !earlier_bring_back(out, student->name)) {
         return NULL;
     }
 
-    struct reuse reuse = {.old = file_json(text_of("%s/report.json", folder))};
-    struct earlier_grade *earlier = &reuse.earlier;
-    bool has_grade = json_object_get(reuse.old, "score") != NULL;
-    if (!find_final(task, folder, &reuse) &&
-        (student->path[0] == '\0' ||
-         (has_grade && !find_reuse(task, folder, &reuse)))) {
-        return NULL;
-    }
-    if (reuse.stands && has_feedback(reuse.old, folder)) {
-        return keep_summary(task, folder,
-                            summarize(task, reuse.old, "kept", NULL));
+    bool is_damaged = is_of_term(task) && file_exists(folder, INVENTORY_FILE) &&
+                      !inventory_matches(folder);
+    reuse->old =
+        is_damaged ? NULL : file_json(text_of("%s/report.json", folder));
+    struct earlier_grade *earlier = &reuse->earlier;
+    bool has_grade = json_object_get(reuse->old, "score") != NULL;
+    if (!find_final(task, folder, reuse)) {
+        if (has_lost_runs(task)) {
+            return lost_runs(task, folder);
+        }
+        if (student->path[0] == '\0' ||
+            (has_grade && !find_reuse(task, folder, reuse))) {
+            return NULL;
+        }
     }
 
-    if (reuse.old && (has_grade || earlier->is_final) && !task->is_preview) {
+    if (is_damaged) {
+        reuse->again = text_of("its report has changed since raftlab wrote it, "
+                               "and goes to %s/earlier",
+                               out);
+    } else if (reuse->stands && has_feedback(reuse->old, folder)) {
+        return keep_summary(task, folder,
+                            summarize(task, reuse->old, "kept", NULL));
+    }
+
+    if (!task->is_preview &&
+        (is_damaged || (reuse->old && (has_grade || earlier->is_final)))) {
         const char *kept = earlier_keep_report(out, student->name);
         earlier->folder = earlier->folder ? earlier->folder : kept;
         if (!kept) {
             return NULL;
         }
     }
-    return keep_summary(task, folder, grade_again(task, folder, &reuse));
+    return keep_summary(task, folder, grade_again(task, folder, reuse));
+}
+
+json_t *regrade(const struct regrading *task)
+{
+    char *folder = folder_of(task->terms->options.grade.out, task->student);
+    struct reuse reuse = {.old = NULL};
+    json_t *summary = reuse_or_grade(task, folder, &reuse);
+    if (!is_of_term(task) || json_object_get(summary, REGRADE_OBSTACLE)) {
+        return summary;
+    }
+
+    if (reuse.has_log && (fflush(stdout) != 0 || ferror(stdout))) {
+        return obstacle(
+            text_of("cannot write %s/log.txt; is the disk full?", folder));
+    }
+    if (file_last_failure() ||
+        (!task->is_preview && (summary || reuse.has_log) &&
+         !inventory_keep(folder))) {
+        return obstacle(reuse.has_log ? file_last_failure() : "");
+    }
+    return summary;
 }

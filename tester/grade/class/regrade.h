@@ -19,6 +19,8 @@ struct regrading {
     const struct student *student;
     enum reruns reruns;
     bool is_preview; /* nothing in OUT changes */
+    const json_t
+        *recorded; /* in a term: the deadline as last graded, or NULL */
 };
 
 /* For a process of its own: it redirects the output, changes the terms, frees
@@ -31,7 +33,13 @@ struct regrading {
  *     again    why tests ran although there was a grade
  *     members  by their number in the roster, for those with a standing of
  *              their own: their "score", "parts", "corrections" and
- *              "late_days_left", or in a term their whole summary */
+ *              "late_days_left", or in a term their whole summary
+ *
+ * In a term, a report's folder has an inventory (grade/inventory.h), and is set
+ * aside if it no longer matches that. If a write has failed there, or runs are
+ * lost that cannot be repeated, the result has only REGRADE_OBSTACLE. That is a
+ * line for the caller to print, or "" if it has been printed. */
+#define REGRADE_OBSTACLE "obstacle"
 json_t *regrade(const struct regrading *task);
 
 /* The same if nothing has changed since regrade() last returned, which takes no

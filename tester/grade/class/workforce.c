@@ -60,9 +60,9 @@ static char *take_text(struct slot *slot, int status)
     return text;
 }
 
-/* Returns the number of tasks that ended: 0 or 1. */
-static size_t wait_for_one(const struct workforce *workforce,
-                           struct slot *slots, char **texts)
+/* False: the work must stop. Otherwise a task that ends is counted. */
+static bool wait_for_one(const struct workforce *workforce, struct slot *slots,
+                         char **texts, size_t *ended)
 {
     int status = 0;
     pid_t pid = wait(&status);
@@ -70,11 +70,13 @@ static size_t wait_for_one(const struct workforce *workforce,
         if (slots[i].pid == pid) {
             char *text = texts[slots[i].number] = take_text(&slots[i], status);
             json_auto_t *result = text ? json_loads(text, 0, NULL) : NULL;
-            workforce->ended(workforce->context, slots[i].number, result);
-            return 1;
+            bool goes_on =
+                workforce->ended(workforce->context, slots[i].number, result);
+            *ended += goes_on;
+            return goes_on;
         }
     }
-    return 0;
+    return true;
 }
 
 static size_t run_all(const struct workforce *workforce, struct slot *slots,
@@ -94,7 +96,7 @@ static size_t run_all(const struct workforce *workforce, struct slot *slots,
             }
             ok = start(workforce, slot, started++);
         } else {
-            ended += wait_for_one(workforce, slots, texts);
+            ok = wait_for_one(workforce, slots, texts, &ended);
         }
     }
     for (size_t i = 0; i < workforce->parallel; i++) {

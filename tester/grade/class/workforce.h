@@ -13,13 +13,12 @@ struct workforce {
     /* Runs in the child, which need not free anything. */
     json_t *(*task)(void *context, size_t number);
     /* Runs in the parent as tasks end. The result is borrowed, and is NULL if
-     * the child returned none or died. */
-    void (*ended)(void *context, size_t number, const json_t *result);
+     * the child returned none or died. False stops all work. */
+    bool (*ended)(void *context, size_t number, const json_t *result);
 };
 
 /* Return the results in order, with null for a missing one; the caller owns the
- * list. NULL: the work was interrupted or could not start, and a line says so.
- */
+ * list. NULL: the work was stopped or could not start, and a line says so. */
 json_t *workforce_run(const struct workforce *workforce);
 
 #endif

@@ -120,10 +120,34 @@ void resubmissions_describe(struct student *student)
                     upload_tree_hash(student->path).text);
 }
 
+/* How often has a term's deadline had this code, and replaced or withdrawn it?
+ */
+static int times_replaced(const struct resubmissions *found,
+                          const struct student *student)
+{
+    const json_t *upload;
+    int count = 0;
+    for (size_t i = 0; found->tables->roster->is_of_term &&
+                       (upload = member_at(found->last, "replaced", i));
+         i++) {
+        count += member_is(upload, "submission", student->name) &&
+                 member_is(upload, "content",
+                           member_text(student->facts, "content"));
+    }
+    return count;
+}
+
 static void identify(const struct resubmissions *found, struct student *student)
 {
     resubmissions_describe(student);
-    tag_set(student, member_text(student->facts, "content"));
+
+    /* An older times.csv must not confirm the code that comes back with it. */
+    int count = times_replaced(found, student);
+    OWNED char *code = lab_xstrdup(member_text(student->facts, "content"));
+    if (count > 0) {
+        text_add(&code, "/%d", count);
+    }
+    tag_set(student, code);
 
     const char *name;
     json_t *upload, *earlier = json_object_get(found->earlier, student->name);
@@ -226,7 +250,7 @@ void resubmissions_keep_times(const struct resubmissions *found)
     }
 }
 
-/* The staff have put back code that this deadline had, with its time. */
+/* The staff have put back code that this batch had, with its time. */
 static bool is_restored(const struct resubmissions *found,
                         const struct student *student)
 {
@@ -251,8 +275,8 @@ static bool has_typed_time(const struct resubmissions *found,
 }
 
 /* *old becomes the time of the code that it replaces. */
-static bool lacks_own_time(const struct resubmissions *found,
-                           const struct student *student, time_t *old)
+static bool lacks_later_time(const struct resubmissions *found,
+                             const struct student *student, time_t *old)
 {
     const char *name;
     json_t *upload, *earlier = json_object_get(found->earlier, student->name);
@@ -264,9 +288,26 @@ static bool lacks_own_time(const struct resubmissions *found,
 
     bool is_later = resubmissions_latest_time(student->standing) > *old &&
                     has_same_zone(found);
-    return json_object_size(earlier) > 0 &&
-           !json_object_get(student->facts, "same_as") && !is_later &&
-           !is_restored(found, student) && !has_typed_time(found, student);
+    return !json_object_get(student->facts, "same_as") && !is_later;
+}
+
+static bool is_older_code(const struct resubmissions *found,
+                          const struct student *student)
+{
+    time_t old;
+    return times_replaced(found, student) > 0 &&
+           (lacks_later_time(found, student, &old) ||
+            !member_flag(student->facts, "is_resubmission")) &&
+           !json_object_get(student->facts, "same_as");
+}
+
+/* *old is set in the same way. */
+static bool lacks_own_time(const struct resubmissions *found,
+                           const struct student *student, time_t *old)
+{
+    return lacks_later_time(found, student, old) &&
+           resubmissions_is_new(student) && !is_restored(found, student) &&
+           !has_typed_time(found, student);
 }
 
 /* A time that was accepted once stays valid if the deadline moves. */
@@ -297,17 +338,16 @@ static void add_confirmation(char **rows, const struct student *student,
     add_row(rows, student->name, cell, student->facts);
 }
 
-static void print_rows(char *rows)
+static void print_rows(const char *rows)
 {
     fprintf(stderr, "    name,submitted\n%s", rows);
-    free(rows);
 }
 
 bool resubmissions_have_times(const struct resubmissions *found,
                               const char *table)
 {
     const struct roster *roster = found->tables->roster;
-    char *changed = NULL, *marked = NULL;
+    OWNED char *older = NULL, *changed = NULL, *marked = NULL;
     for (size_t i = 0; i < roster->student_count; i++) {
         const struct student *student = roster->students[i];
         time_t old;
@@ -315,7 +355,11 @@ bool resubmissions_have_times(const struct resubmissions *found,
             continue;
         }
 
-        if (lacks_own_time(found, student, &old)) {
+        if (is_older_code(found, student)) {
+            add_confirmation(&older, student,
+                             MAX(STANDING_ON_TIME,
+                                 resubmissions_latest_time(student->standing)));
+        } else if (lacks_own_time(found, student, &old)) {
             add_confirmation(&changed, student, old);
         } else if (belies_mark(found, student)) {
             add_confirmation(&marked, student,
@@ -323,7 +367,13 @@ bool resubmissions_have_times(const struct resubmissions *found,
         }
     }
 
-    if (changed) {
+    if (older) {
+        complain("older code has come back for the students below. If an older "
+                 "download or backup has replaced the newer one, put the newer "
+                 "one back. To grade the older code, add these rows to %s:",
+                 table);
+        print_rows(older);
+    } else if (changed) {
         complain("the download has other code than was graded for the students "
                  "below, and nothing gives it a later time. If it is the wrong "
                  "download, put the right one back. Otherwise give the time of "
@@ -331,7 +381,6 @@ bool resubmissions_have_times(const struct resubmissions *found,
                  "rows there:",
                  table);
         print_rows(changed);
-        free(marked);
     } else if (marked) {
         complain("Canvas marks the uploads below as late, but their times are "
                  "not after the deadline. Give their real times in %s, or "
@@ -339,7 +388,7 @@ bool resubmissions_have_times(const struct resubmissions *found,
                  table);
         print_rows(marked);
     }
-    return !changed && !marked;
+    return !older && !changed && !marked;
 }
 
 /* ---- Uploads that are gone ------------------------------------------------*/
@@ -362,7 +411,7 @@ bool resubmissions_lose_nothing(const struct resubmissions *found,
     const char *name;
     json_t *upload, *uploads = json_object_get(found->last, "uploads");
     json_t *present = succeeded(found);
-    char *rows = NULL;
+    OWNED char *rows = NULL;
     json_object_foreach(uploads, name, upload)
     {
         if (!json_object_get(present, name) &&

@@ -40,7 +40,8 @@ bool resubmissions_is_new(const struct student *student);
 void resubmissions_keep_times(const struct resubmissions *found);
 
 /* Has all new code a time of its own, and all work that is marked as late a
- * late one? False: a line says how to confirm it in that table. */
+ * late one? In a term, has no older code come back? False: a line says how to
+ * confirm it in that table. */
 [[nodiscard]] bool resubmissions_have_times(const struct resubmissions *found,
                                             const char *table);
 

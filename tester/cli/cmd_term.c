@@ -8,13 +8,13 @@
 
 #include <errno.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/owned.h"
 #include "tester/grade/class/table_text.h"
 #include "tester/grade/term/announce.h"
+#include "tester/grade/term/aside.h"
 #include "tester/grade/term/conversion.h"
 #include "tester/grade/term/decisions.h"
 #include "tester/grade/term/due_terms.h"
@@ -22,9 +22,12 @@
 #include "tester/grade/term/intake.h"
 #include "tester/grade/term/lab.h"
 #include "tester/grade/term/publish.h"
+#include "tester/grade/term/sharing.h"
 #include "tester/grade/term/term_table.h"
+#include "tester/grade/term/vanished.h"
 #include "tester/run/cage/compile_enter.h"
 #include "tester/run/intake/labs.h"
+#include "tester/run/setup/course_start.h"
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/lab_program.h"
 #include "tester/run/setup/selection.h"
@@ -34,7 +37,6 @@
 
 /* Its value is "STEP LAB SCRATCH". */
 #define STEP_VARIABLE "RAFTLAB_TERM_STEP"
-#define SCRATCH       ".raftlab-term"
 
 enum lab_step { IMPORT, CONVERT, INTAKE, GRADE, STEPS };
 
@@ -251,11 +253,8 @@ static int conclude(const struct term *term)
     putchar('\n');
     if (term->options->grade.check) {
         puts("this was a preview, so nothing has changed");
-    } else {
-        publish_withdraw_others(term);
-        if (!term_table_write(term) || !announce(term)) {
-            return STATUS_USAGE;
-        }
+    } else if (!term_table_write(term) || !announce(term)) {
+        return STATUS_USAGE;
     }
 
     if (not_graded > 0) {
@@ -266,14 +265,22 @@ static int conclude(const struct term *term)
     return not_graded > 0 ? STATUS_USAGE : STATUS_PASSED;
 }
 
+static bool grade_labs(const struct term *term)
+{
+    return (term->options->grade.check || aside_damaged_copies(term)) &&
+           for_labs(term, INTAKE, labs_of(term, true)) &&
+           for_labs(term, GRADE, labs_of(term, false));
+}
+
 static int grade_term(const struct options *options, const char *scratch)
 {
     struct term term;
+    bool has_decisions;
     bool ok = term_open(&term, options, scratch) && check_settings(&term) &&
-              has_uploads(&term) && publish_is_possible(&term) &&
-              term_table_is_possible(&term) && decisions_check(&term) &&
-              convert(&term) && for_labs(&term, INTAKE, labs_of(&term, true)) &&
-              for_labs(&term, GRADE, labs_of(&term, false));
+              publish_prepare(&term) && has_uploads(&term) &&
+              vanished_check(&term) && decisions_check(&term, &has_decisions) &&
+              convert(&term) && grade_labs(&term) &&
+              (!has_decisions || vanished_note_decisions(&term));
 
     int status = ok ? conclude(&term) : STATUS_USAGE;
     term_close(&term);
@@ -289,7 +296,7 @@ static char *make_scratch(const struct options *options)
         return folder_temporary("preview");
     }
 
-    char *scratch = text_of("%s/" SCRATCH, options->grade.course);
+    char *scratch = text_of("%s/" COURSE_SCRATCH, options->grade.course);
     remove_folder(scratch);
     return scratch;
 }
@@ -318,24 +325,26 @@ static int cmd_term(const struct options *given)
     struct options options = *given;
     options.grade.course = options.names[0];
     due_terms_store = terms_option_store;
-    umask(umask(0) | S_IRWXO);
+    sharing_set_umask(options.grade.course);
     interrupt_watch();
     if (getenv(STEP_VARIABLE)) {
         return resume_step(&options, getenv(STEP_VARIABLE));
     }
 
-    int held = is_course(options.grade.course)
-                   ? folder_hold(options.grade.course)
-                   : -1;
-    char *scratch = held >= 0 ? make_scratch(&options) : NULL;
+    if (!is_course(options.grade.course) ||
+        !sharing_lock(options.grade.course, options.grade.check)) {
+        return *interrupt_watch() ? STATUS_INTERRUPTED : STATUS_USAGE;
+    }
+    if (!options.grade.check) {
+        sharing_hide_secrets(options.grade.course);
+    }
+
+    char *scratch = make_scratch(&options);
     int status = scratch && (!options.term.imports || import(&options, scratch))
                      ? grade_term(&options, scratch)
                      : STATUS_USAGE;
 
     discard_folder(scratch);
-    if (held >= 0) {
-        close(held);
-    }
     return *interrupt_watch() ? STATUS_INTERRUPTED : status;
 }
 

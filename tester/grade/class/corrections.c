@@ -354,6 +354,31 @@ static bool merge_file(const json_t *rows, json_t *earlier, json_t *scores)
     return ok;
 }
 
+bool corrections_differ(const json_t *collected)
+{
+    json_auto_t *places = json_object();
+    for (size_t i = 0; i < json_array_size(collected); i++) {
+        const json_t *row = json_array_get(collected, i);
+        const json_t *correction = json_object_get(row, "correction");
+        if (!json_object_get(correction, "points")) {
+            continue;
+        }
+
+        OWNED char *key = text_of("%s\n%.9g", member_text(row, "subject"),
+                                  member_number(correction, "points"));
+        if (json_object_get(places, key)) {
+            complain(
+                "%s: %s has the same correction for '%s'; remove one of "
+                "the two rows, or give another reason if both should count",
+                member_text(row, "place"), member_text(places, key),
+                member_text(row, "label"));
+            return false;
+        }
+        member_set_text(places, key, member_text(row, "place"));
+    }
+    return true;
+}
+
 bool corrections_apply(const json_t *collected)
 {
     json_auto_t *earlier = json_object(), *scores = json_object();

@@ -19,6 +19,10 @@
 [[nodiscard]] bool corrections_collect(struct reading *r);
 [[nodiscard]] bool corrections_apply(const json_t *collected);
 
+/* Does no row of that list repeat the points and the reason of another? False:
+ * likewise. */
+[[nodiscard]] bool corrections_differ(const json_t *collected);
+
 /* How many "tests" two corrections have in common. */
 size_t corrections_shared_tests(const json_t *one, const json_t *other);
 

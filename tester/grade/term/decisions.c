@@ -336,8 +336,10 @@ bool decisions_read(const struct term *term, const struct due *due,
     r->context = &deciding;
     json_auto_t *corrections = r->collected = json_array();
 
+    /* A conversion needs the rows as 0.10 has counted them. */
     bool ok =
         reading_end(r, reading_rows(r, read_row) && reading_knows_all(r)) &&
+        (term->is_converting || corrections_differ(corrections)) &&
         corrections_apply(corrections);
     addressees_free(&deciding.addressees);
 

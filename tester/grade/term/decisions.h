@@ -14,6 +14,10 @@
 #define HEADINGS_OF_GRANTS  "until " HEADINGS_OF_DAYS " " HEADINGS_OF_LATE_DAYS
 #define HEADINGS_OF_AMOUNTS "points score accept"
 
+#define DECISIONS_ADVICE                                                       \
+    "Restore it from a backup or from git. To withdraw every decision, leave " \
+    "only this row of headings in it: " DECISIONS_HEADINGS
+
 /* These two print nothing. The second asks whether a row has a cell filled in
  * under one of these headings, or with NULL under any. */
 bool decisions_exist(const struct term *term);
@@ -21,7 +25,7 @@ bool decisions_have_cell(const struct table *table, size_t row,
                          const char *headings);
 
 /* Check the headings and the deadline of each row, and say which rows wait. */
-[[nodiscard]] bool decisions_check(const struct term *term);
+[[nodiscard]] bool decisions_check(const struct term *term, bool *has_rows);
 
 /* Enter the corrections of one deadline into its standings. Add its extensions
  * and free days to the grants, for its people on that page of the scorebook. */

@@ -35,8 +35,9 @@ bool decisions_have_cell(const struct table *table, size_t row,
 /* A mistyped heading must not cost a student the decision. */
 static bool check_headings(const struct table *table)
 {
-    if (table_column(table, "deadline") < 0) {
-        complain("%s needs a row of headings: " DECISIONS_HEADINGS,
+    if (table_column(table, "deadline") < 0 ||
+        table_column(table, HEADINGS_OF_GRANTS " " HEADINGS_OF_AMOUNTS) < 0) {
+        complain("%s lacks its row of headings. " DECISIONS_ADVICE,
                  table->path);
         return false;
     }
@@ -112,6 +113,13 @@ static bool check_row(const struct term *term, const struct table *table,
         return true;
     }
 
+    OWNED char *first = table_cell(table, row, 0);
+    if (text_begins_with(first, "<<<<<<<")) {
+        return table_complain(table, row,
+                              "git has marked a conflict here; keep the rows "
+                              "that should count, and delete its three marks");
+    }
+
     OWNED char *name =
         table_cell(table, row, (size_t)table_column(table, "deadline"));
     const struct due *due = term_find(term, name);
@@ -134,8 +142,9 @@ static bool check_row(const struct term *term, const struct table *table,
                            "points, score or accept, or remove it"));
 }
 
-bool decisions_check(const struct term *term)
+bool decisions_check(const struct term *term, bool *has_rows)
 {
+    *has_rows = false;
     if (!decisions_exist(term)) {
         return true;
     }
@@ -149,6 +158,7 @@ bool decisions_check(const struct term *term)
     for (size_t row = table.first; ok && row < table.count; row++) {
         ok = check_row(term, &table, row, waiting);
     }
+    *has_rows = table.first < table.count;
 
     const char *name;
     json_object_foreach(waiting, name, count)

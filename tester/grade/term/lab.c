@@ -13,6 +13,7 @@
 #include "tester/grade/remarks.h"
 #include "tester/grade/term/aliases.h"
 #include "tester/grade/term/announce.h"
+#include "tester/grade/term/aside.h"
 #include "tester/grade/term/changes.h"
 #include "tester/grade/term/conversion.h"
 #include "tester/grade/term/decisions.h"
@@ -22,6 +23,7 @@
 #include "tester/grade/term/owners.h"
 #include "tester/grade/term/person_rows.h"
 #include "tester/grade/term/publish.h"
+#include "tester/grade/term/vanished.h"
 #include "tester/util/text.h"
 
 /* The lab has the pages from `first` up to `end` of the scorebook. */
@@ -119,10 +121,12 @@ static void add_hashes(json_t *deadline, const json_t *graded)
     }
 }
 
-/* This one file makes a new download, rubric or program the deadline's. */
-static bool record(const struct due_class *class)
+/* This one file makes a new download, rubric or program the deadline's. Its
+ * `revision` counts the changes, by which grades/ knows an older record. */
+static bool record(const struct due_class *class, double *revision)
 {
     json_auto_t *deadline = json_deep_copy(class->deadline);
+    vanished_note_tables(class->due, deadline);
     add_hashes(deadline, class->records.deadline);
 
     /* Until it is run again, a converted deadline keeps the rubric of 0.10. */
@@ -133,8 +137,12 @@ static bool record(const struct due_class *class)
         json_object_set_new(deadline, "tests", due_terms_tests(&class->own));
     }
 
-    return json_equal(deadline, class->due->recorded) ||
-           deadline_file_write(class->own.out, TERM_DEADLINE, deadline);
+    *revision = member_number(class->due->recorded, "revision");
+    if (json_equal(deadline, class->due->recorded)) {
+        return true;
+    }
+    member_set_number(deadline, "revision", ++*revision);
+    return deadline_file_write(class->own.out, TERM_DEADLINE, deadline);
 }
 
 static void say_what_is_pinned(const struct due_class *class)
@@ -231,6 +239,11 @@ static bool publish_scores(const struct lab *lab, size_t page,
     if (!tally_read(&told, json_object_get(last, TERM_TALLY))) {
         tally_read(&told, class->due->conversion);
     }
+    if (!told.class && class->due->recorded) {
+        printf("%s/" TERM_SCORES " has no earlier scores of %s, so no changes "
+               "can be listed\n",
+               lab->term->record, class->due->name);
+    }
     changes_list(&lab->scorebook, page, batch, &told);
     tally_free(&told);
 
@@ -243,7 +256,9 @@ static bool publish_scores(const struct lab *lab, size_t page,
         owners_remark_on_rest(lab->term, class->due, &class->own.lab);
     }
 
-    return (batch->is_preview || (record(class) && publish(batch))) &&
+    double revision;
+    return (batch->is_preview || (record(class, &revision) &&
+                                  publish(lab->term, batch, revision))) &&
            conclude(lab, page, batch, last);
 }
 
@@ -289,9 +304,12 @@ static bool grade_class(struct lab *lab, size_t page)
                           class->own.is_pinned  ? RERUN_NONE
                           : class->own.is_rerun ? RERUN_DOUBTFUL
                                                 : RERUN_LAZILY,
-                          .is_preview = lab->term->options->grade.check};
+                          .is_preview = lab->term->options->grade.check,
+                          .recorded = class->due->recorded};
 
-    bool ok = batch_grade(&batch);
+    bool ok = (batch.is_preview ||
+               aside_damaged_terms(lab->term, class->due, batch.terms)) &&
+              batch_grade(&batch);
     if (ok) {
         person_rows_add(&batch, &lab->scorebook.pages[page].tally);
         ok = lab->term->is_converting ? convert_scores(lab, page)

@@ -17,7 +17,6 @@
 #include "tester/grade/points.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/status.h"
-#include "tester/run/cage/compile_enter.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
@@ -212,7 +211,6 @@ bool person_rows_write_feedback(const struct batch *batch)
 {
     const struct roster *roster = &batch->records->roster;
     OWNED char *all = text_of("%s/" OUT_PEOPLE, batch->out);
-    remove_folder(all);
 
     bool ok = true;
     for (size_t i = 0; ok && i < roster->people_count; i++) {
@@ -223,18 +221,4 @@ bool person_rows_write_feedback(const struct batch *batch)
         }
     }
     return ok;
-}
-
-bool person_rows_have_feedback(const struct batch *batch)
-{
-    const struct roster *roster = &batch->records->roster;
-    bool have = true;
-    for (size_t i = 0; have && i < roster->people_count; i++) {
-        if (roster->people[i]->feedback) {
-            OWNED char *name = text_of(OUT_PEOPLE "/%s/feedback.txt",
-                                       roster->people[i]->feedback);
-            have = file_exists(batch->out, name);
-        }
-    }
-    return have;
 }

@@ -15,7 +15,4 @@ void person_rows_add(struct batch *batch, struct tally *tally);
  * a line says why that failed. */
 [[nodiscard]] bool person_rows_write_feedback(const struct batch *batch);
 
-/* Is all of it there? */
-bool person_rows_have_feedback(const struct batch *batch);
-
 #endif

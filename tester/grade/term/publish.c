@@ -7,111 +7,93 @@
 #include "base/owned.h"
 #include "tester/grade/class/gradebook_file.h"
 #include "tester/grade/class/out_folder.h"
-#include "tester/grade/grade_folder.h"
+#include "tester/grade/inventory.h"
 #include "tester/grade/remarks.h"
+#include "tester/grade/term/outbox.h"
 #include "tester/grade/term/person_rows.h"
-#include "tester/run/cage/compile_enter.h"
 #include "tester/util/files.h"
 #include "tester/util/hash.h"
 #include "tester/util/text.h"
-
-/* It marks the folder as a term's. It is empty until all files are there, and
- * then has a hash of them and of what they were made from. */
-#define STAMP ".derived"
-
-static const char *const outputs[] = {
-    "grades.csv",   OUT_BOOK, "feedback.zip", "index.html", "lecture.html",
-    "stories.html", NULL};
 
 char *publish_folder(const struct term *term, const struct due *due)
 {
     return text_of("%s/" TERM_GRADES "/%s", term->course.folder, due->name);
 }
 
-static bool is_ours(const char *folder)
-{
-    return file_exists(folder, STAMP) && !file_exists(folder, ".batch.json");
-}
+/* ---- What the folder has already ------------------------------------------*/
 
-/* A kill may leave the hidden file that was about to become the stamp. */
-static bool has_visible_entry(const char *path)
+/* The stamp of 0.10 has a line for the content, and then one for each of these.
+ * The reports beside it are the record's files. */
+static bool convert_stamp(const struct term *term, const struct due *due,
+                          const char *folder)
 {
-    struct listing folder = listing_of(lab_xstrdup(path));
-    bool has = false;
-    for (int i = 0; i < folder.count; i++) {
-        has |= folder.entries[i]->d_name[0] != '.';
+    static const char *const outputs[] = {
+        "grades.csv",   OUT_BOOK, "feedback.zip", "index.html", "lecture.html",
+        "stories.html", NULL};
+    OWNED char *record = term_record_of(term, due);
+    json_t *files = inventory_take(record);
+    json_auto_t *stamp = json_pack("{s:o}", "files", files);
+
+    struct bytes old;
+    OWNED char *path = text_of("%s/" OUTBOX_STAMP, folder);
+    char *rest = file_read(path, SIZE_MAX, &old) ? (char *)old.data : NULL;
+    strsep(&rest, "\n");
+    for (const char *const *name = outputs; *name; name++) {
+        member_set_text(files, *name, strsep(&rest, "\n"));
     }
-    listing_free(&folder);
-    return has;
+
+    bytes_free(&old);
+    return outbox_set_stamp(folder, stamp);
 }
 
-bool publish_is_possible(const struct term *term)
+static bool prepare(const struct term *term, const struct due *due)
 {
-    bool is = true;
-    for (size_t i = 0; is && i < term->count; i++) {
-        OWNED char *folder = publish_folder(term, &term->dues[i]);
-        is = !due_is_graded(&term->dues[i]) || is_ours(folder) ||
-             !has_visible_entry(folder);
-        if (!is) {
-            complain("%s has files that 'raftlab term' cannot tell to be its "
-                     "own; move that folder out of the course",
-                     folder);
+    OWNED char *folder = publish_folder(term, due);
+    if (folder_has_only_litter(folder)) {
+        return true;
+    }
+
+    bool is_ours = !file_exists(folder, ".batch.json") &&
+                   (due->recorded || file_exists(folder, OUTBOX_STAMP));
+    if (!is_ours && due_is_graded(due)) {
+        complain("%s has files that 'raftlab term' cannot tell to be its own; "
+                 "move that folder out of the course",
+                 folder);
+        return false;
+    }
+
+    json_auto_t *stamp = outbox_stamp(folder);
+    if (is_ours && (!due->recorded || member_number(due->recorded, "revision") <
+                                          member_number(stamp, "revision"))) {
+        OWNED char *record = term_record_of(term, due);
+        complain("%s has grades whose record is lost, since %s is %s. Restore "
+                 "the latest copy of that folder from a backup or from git. To "
+                 "give those grades up, move %s out of the course too.",
+                 folder, record, due->recorded ? "older" : "gone", folder);
+        return false;
+    }
+
+    return !is_ours || stamp || term->options->grade.check ||
+           convert_stamp(term, due, folder);
+}
+
+bool publish_prepare(const struct term *term)
+{
+    for (size_t i = 0; i < term->count; i++) {
+        if (!prepare(term, &term->dues[i])) {
+            return false;
         }
     }
-    return is;
+    return true;
 }
 
-/* ---- The reports ----------------------------------------------------------*/
+/* ---- Writing it -----------------------------------------------------------*/
 
-static bool is_mirrored(const char *from, const char *to)
+/* The caller frees it. */
+static char *report_folder(const char *out, const struct student *student)
 {
-    OWNED char *original = text_of("%s/" GRADE_REPORT, from);
-    OWNED char *copy = text_of("%s/" GRADE_REPORT, to);
-    return file_is_same(original, copy) && file_exists(to, GRADE_FEEDBACK);
+    return text_of("%s/reports/%s", out, student->name);
 }
-
-/* The names of the folders in OUT/reports that are missing, old or left over.
- */
-static json_t *stale_reports(const struct batch *batch, bool is_whole)
-{
-    const struct roster *roster = &batch->records->roster;
-    json_t *names = json_array();
-    for (size_t i = 0; i < roster->student_count; i++) {
-        const char *name = roster->students[i]->name;
-        OWNED char *from =
-            text_of("%s/reports/%s", batch->terms->options.grade.out, name);
-        OWNED char *to = text_of("%s/reports/%s", batch->out, name);
-        if (!is_whole || !is_mirrored(from, to)) {
-            json_array_append_new(names, json_string(name));
-        }
-    }
-
-    struct listing folder = listing_of(text_of("%s/reports", batch->out));
-    for (int i = 0; i < folder.count; i++) {
-        if (!roster_find(roster, folder.entries[i]->d_name)) {
-            json_array_append_new(
-                names, json_string_nocheck(folder.entries[i]->d_name));
-        }
-    }
-    listing_free(&folder);
-    return names;
-}
-
-static bool mirror(const struct batch *batch, const json_t *names)
-{
-    bool ok = true;
-    for (size_t i = 0; ok && i < json_array_size(names); i++) {
-        const char *name = json_string_value(json_array_get(names, i));
-        OWNED char *from =
-            text_of("%s/reports/%s", batch->terms->options.grade.out, name);
-        OWNED char *to = text_of("%s/reports/%s", batch->out, name);
-        remove_folder(to);
-        ok = folder_duplicate(from, to);
-    }
-    return ok;
-}
-
-/* ---- The files for the class ----------------------------------------------*/
 
 /* How a score came about, and how it has changed, is no reason to write. */
 static struct hash hash_of_content(const struct batch *batch, struct bytes book)
@@ -130,74 +112,56 @@ static struct hash hash_of_content(const struct batch *batch, struct bytes book)
         }
     }
 
+    const struct roster *roster = &batch->records->roster;
+    for (size_t i = 0; i < roster->student_count; i++) {
+        OWNED char *path =
+            report_folder(batch->terms->options.grade.out, roster->students[i]);
+        text_add(&path, "/" INVENTORY_FILE);
+        json_array_append_new(content,
+                              json_string(hash_file_or_empty(path).text));
+    }
+
     return hash_json(content);
 }
 
-/* The caller frees it. */
-static char *stamp_of(const char *folder, struct hash content)
+static bool write_draft(struct batch *draft, struct bytes book)
 {
-    char *stamp = text_of("%s\n", content.text);
-    for (const char *const *name = outputs; *name; name++) {
-        OWNED char *path = text_of("%s/%s", folder, *name);
-        text_add(&stamp, "%s\n", hash_file_or_empty(path).text);
+    const struct roster *roster = &draft->records->roster;
+    for (size_t i = 0; i < roster->student_count; i++) {
+        const struct student *student = roster->students[i];
+        OWNED char *from =
+            report_folder(draft->terms->options.grade.out, student);
+        OWNED char *to = report_folder(draft->out, student);
+        if (!folder_duplicate(from, to)) {
+            return false;
+        }
     }
-    return stamp;
+
+    return person_rows_write_feedback(draft) && batch_write_pages(draft) &&
+           (book.size == 0 || file_write(draft->out, OUT_BOOK, book)) &&
+           batch_write_grades(draft);
 }
 
-static bool write_all(struct batch *batch, const json_t *stale,
-                      struct bytes book, struct hash content)
-{
-    const char *out = batch->out;
-    if (!file_write(out, STAMP, bytes_of_text(""))) {
-        return false;
-    }
-    for (const char *const *name = outputs; *name; name++) {
-        folder_clear(out, *name);
-    }
-
-    if (!mirror(batch, stale) || !person_rows_write_feedback(batch) ||
-        !batch_write_pages(batch) ||
-        (book.size > 0 && !file_write(out, OUT_BOOK, book)) ||
-        !batch_write_grades(batch)) {
-        return false;
-    }
-
-    OWNED char *stamp = stamp_of(out, content);
-    return file_write(out, STAMP, bytes_of_text(stamp));
-}
-
-bool publish(struct batch *batch)
+bool publish(const struct term *term, struct batch *batch, double revision)
 {
     const struct gradebook *book = &batch->records->book;
     struct bytes text =
         book->table.path ? gradebook_file(book) : (struct bytes){NULL, 0};
-    struct hash content = hash_of_content(batch, text);
+    json_auto_t *stamp = json_object(), *old = outbox_stamp(batch->out);
+    member_set_text(stamp, "content", hash_of_content(batch, text).text);
+    member_set_number(stamp, "revision", revision);
 
-    struct bytes old;
-    OWNED char *path = text_of("%s/" STAMP, batch->out);
-    OWNED char *stamp = stamp_of(batch->out, content);
-    bool is_whole = file_read(path, SIZE_MAX, &old) && old.size > 0;
-    json_auto_t *stale = stale_reports(batch, is_whole);
+    OWNED char *folder =
+        text_of("%s/drafts/%s", term->scratch, text_base_name(batch->out));
+    struct batch draft = *batch;
+    draft.out = folder;
 
-    bool ok =
-        (is_whole && bytes_equal(old, bytes_of_text(stamp)) &&
-         json_array_size(stale) == 0 && person_rows_have_feedback(batch)) ||
-        write_all(batch, stale, text, content);
-
-    bytes_free(&old);
+    bool is_current =
+        member_is(old, "content", member_text(stamp, "content")) &&
+        member_number(old, "revision") == revision &&
+        outbox_is_whole(batch->out, old);
+    bool ok = is_current || (write_draft(&draft, text) &&
+                             outbox_fill(term, batch->out, folder, stamp));
     bytes_free(&text);
     return ok;
-}
-
-void publish_withdraw_others(const struct term *term)
-{
-    for (size_t i = 0; i < term->count; i++) {
-        OWNED char *folder = publish_folder(term, &term->dues[i]);
-        if (!due_is_graded(&term->dues[i]) && is_ours(folder)) {
-            printf(
-                "%s has neither uploads nor a record now, so %s is removed\n",
-                term->dues[i].name, folder);
-            remove_folder(folder);
-        }
-    }
 }

@@ -2,8 +2,9 @@
  * Layer: tester/grade/term. Not thread-safe; blocks on the disk. Functions that
  * return false have printed why.
  *
- * All files there are derived, and those of the reports are hard links into the
- * record where the file system has them. So the folder may be deleted. */
+ * All files there are derived from the record and the decisions, so the folder
+ * may be deleted. Its stamp (outbox.h) also has the "revision" of the recorded
+ * deadline, and a hash of the "content" from which the files were made. */
 #ifndef TESTER_GRADE_TERM_PUBLISH_H
 #define TESTER_GRADE_TERM_PUBLISH_H
 
@@ -13,13 +14,12 @@
 /* The path of that folder, for the caller to free. */
 char *publish_folder(const struct term *term, const struct due *due);
 
-/* Would the deadlines replace only folders that a term has written? */
-bool publish_is_possible(const struct term *term);
+/* Is each such folder a term's, and does the record still have all that it was
+ * made from? Call it before the record changes. */
+[[nodiscard]] bool publish_prepare(const struct term *term);
 
 /* Bring the batch's `out` up to date, if it is not. */
-[[nodiscard]] bool publish(struct batch *batch);
-
-/* Remove the folders of the deadlines that the term no longer has. */
-void publish_withdraw_others(const struct term *term);
+[[nodiscard]] bool publish(const struct term *term, struct batch *batch,
+                           double revision);
 
 #endif

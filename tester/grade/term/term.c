@@ -9,8 +9,8 @@
 #include "base/assert.h"
 #include "base/owned.h"
 #include "tester/grade/class/deadline_file.h"
+#include "tester/grade/inventory.h"
 #include "tester/grade/term/conversion.h"
-#include "tester/run/intake/names.h"
 #include "tester/util/append.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -132,24 +132,6 @@ bool term_has_sums(const struct term *term)
 
 /* ---- Folders --------------------------------------------------------------*/
 
-static bool is_litter(const char *entry)
-{
-    OWNED char *name = name_tidy(entry);
-    return name_is_ignored(name);
-}
-
-/* The staff may make a folder before its deadline. */
-static bool is_empty(const char *path)
-{
-    struct listing folder = listing_of(lab_xstrdup(path));
-    bool is = folder.count >= 0;
-    for (int i = 0; i < folder.count; i++) {
-        is &= is_litter(folder.entries[i]->d_name);
-    }
-    listing_free(&folder);
-    return is;
-}
-
 static bool add_uploads(struct term *term, const char *path, const char *name)
 {
     struct stat about;
@@ -159,8 +141,8 @@ static bool add_uploads(struct term *term, const char *path, const char *name)
         complain("%s is not the folder of a deadline; %s", path, advice);
         return false;
     }
-    if (is_empty(path)) {
-        return true;
+    if (folder_has_only_litter(path)) {
+        return true; /* the staff may make a folder before its deadline */
     }
 
     if (due->uploads) {
@@ -240,7 +222,7 @@ static bool add_each(struct term *term, char *path,
     for (int i = 0; ok && i < folder.count; i++) {
         const char *name = folder.entries[i]->d_name;
         OWNED char *entry = text_of("%s/%s", path, name);
-        ok = is_litter(name) || add(term, entry, name);
+        ok = entry_is_litter(name) || add(term, entry, name);
     }
     listing_free(&folder);
     return ok;

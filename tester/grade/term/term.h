@@ -6,6 +6,7 @@
  *     COURSE/decisions.csv   what they have decided; only read
  *     COURSE/record/NAME/    the uploads and results that the term keeps
  *     COURSE/grades/NAME/    derived from the record and the decisions
+ *     COURSE/set-aside/      what somebody else has left in those two
  *
  * No file holds the path of another, so a course can be moved and copied. */
 #ifndef TESTER_GRADE_TERM_TERM_H

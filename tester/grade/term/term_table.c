@@ -7,14 +7,10 @@
 #include "tester/grade/class/summary.h"
 #include "tester/grade/standing.h"
 #include "tester/grade/term/announce.h"
+#include "tester/grade/term/outbox.h"
 #include "tester/grade/term/scorebook.h"
 #include "tester/util/append.h"
-#include "tester/util/complain.h"
-#include "tester/util/files.h"
 #include "tester/util/text.h"
-
-#define TABLE_FILE     TERM_GRADES "/term.csv"
-#define FIRST_HEADINGS "name,id,email,"
 
 /* The pages of one lab. */
 struct span {
@@ -133,7 +129,7 @@ static bool is_first_result(const struct scorebook *scorebook,
 static void write_table(const struct scorebook *scorebook,
                         const struct span *spans, size_t labs, FILE *to)
 {
-    fputs(FIRST_HEADINGS, to);
+    fputs("name,id,email,", to);
     for (size_t i = 0; i < labs; i++) {
         write_headings(scorebook, spans[i], to);
     }
@@ -172,24 +168,8 @@ bool term_table_write(const struct term *term)
     write_table(&scorebook, spans, labs, stream);
     fclose(stream);
 
-    bool ok = file_write(term->course.folder, TABLE_FILE, bytes_of_text(text));
+    OWNED char *folder = text_of("%s/" TERM_GRADES, term->course.folder);
+    bool ok = outbox_write(term, folder, "term.csv", bytes_of_text(text));
     scorebook_free(&scorebook);
     return ok;
-}
-
-bool term_table_is_possible(const struct term *term)
-{
-    struct bytes old;
-    OWNED char *path = text_of("%s/" TABLE_FILE, term->course.folder);
-    bool is = !file_read(path, SIZE_MAX, &old) || old.size == 0 ||
-              text_begins_with((const char *)old.data, FIRST_HEADINGS);
-    if (!is) {
-        complain(
-            "'raftlab term' writes %s, but cannot tell that file to be its "
-            "own; move it out of that folder",
-            path);
-    }
-
-    bytes_free(&old);
-    return is;
 }

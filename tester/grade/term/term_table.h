@@ -6,9 +6,6 @@
 
 #include "tester/grade/term/term.h"
 
-/* Would it replace at most such a table? */
-[[nodiscard]] bool term_table_is_possible(const struct term *term);
-
 /* Call it once all deadlines have handed over their results. */
 [[nodiscard]] bool term_table_write(const struct term *term);
 

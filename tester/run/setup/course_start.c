@@ -31,6 +31,22 @@ enum { RANDOM_BYTES = 32, HEX_BYTES = 2 * RANDOM_BYTES + 1 };
     "  }\n"                                                                    \
     "}\n"
 
+#define IGNORED                                                                \
+    "# 'raftlab term' writes these again from the other files.\n"              \
+    "/grades/\n"                                                               \
+    "/record/scores.json\n"                                                    \
+    "/record/*/reports/*/.summary.json\n"                                      \
+    "/" COURSE_LOCK "\n"                                                       \
+    "/" COURSE_SCRATCH "/\n"
+
+/* Two decisions about one student both change that student's report. Git
+ * cannot ignore it, since another build of raftlab cannot repeat its runs. */
+#define ATTRIBUTES                                                             \
+    STARTER_ATTRIBUTES                                                         \
+    "\n# 'raftlab term' replaces a report that two people have changed.\n"     \
+    "/record/*/reports/** merge=union\n"                                       \
+    "/record/*/earlier/** merge=union\n"
+
 static bool draw(char hex[HEX_BYTES])
 {
     unsigned char bits[RANDOM_BYTES];
@@ -79,7 +95,8 @@ bool course_start(const char *folder, enum dialect dialect)
         const char *name, *text;
     } entries[] = {{COURSE_FILE, text},
                    {COURSE_KEY_FILE, key},
-                   {".gitattributes", STARTER_ATTRIBUTES},
+                   {".gitattributes", ATTRIBUTES},
+                   {".gitignore", IGNORED},
                    {COURSE_DECISIONS, DECISIONS_HEADINGS "\r\n"},
                    {COURSE_UPLOADS, NULL},
                    {"hidden", NULL},

@@ -5,6 +5,10 @@
 
 #include "tester/run/cage/dialect.h"
 
+/* In a course, while 'raftlab term' runs. The lock stays afterwards. */
+#define COURSE_LOCK    ".raftlab-lock"
+#define COURSE_SCRATCH ".raftlab-term"
+
 /* Close an empty folder to other accounts, and fill it, with a new secret and
  * key. False: one line was printed, and the folder is empty again. */
 [[nodiscard]] bool course_start(const char *folder, enum dialect dialect);

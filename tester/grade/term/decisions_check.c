@@ -32,17 +32,19 @@ bool decisions_have_cell(const struct table *table, size_t row,
     return is;
 }
 
+static bool has_heading(const struct table *table, const char *words)
+{
+    bool has = table_column(table, words) >= 0;
+    if (!has) {
+        complain("%s needs a row of headings. " DECISIONS_ADVICE, table->path);
+    }
+    return has;
+}
+
 /* A mistyped heading must not cost a student the decision. */
 static bool check_headings(const struct table *table)
 {
-    if (table_column(table, "deadline") < 0 ||
-        table_column(table, HEADINGS_OF_GRANTS " " HEADINGS_OF_AMOUNTS) < 0) {
-        complain("%s lacks its row of headings. " DECISIONS_ADVICE,
-                 table->path);
-        return false;
-    }
-
-    bool ok = true;
+    bool ok = has_heading(table, "deadline");
     for (size_t k = 0; ok && k < table->columns; k++) {
         bool is_known = table_column_is(
             table, k,
@@ -61,7 +63,7 @@ static bool check_headings(const struct table *table)
                      cell, k + 1, heading, is_known ? "repeated" : "unknown");
         }
     }
-    return ok;
+    return ok && has_heading(table, HEADINGS_OF_GRANTS " " HEADINGS_OF_AMOUNTS);
 }
 
 static bool is_for_whole_lab(const struct table *table, size_t row)

@@ -280,7 +280,7 @@ static int grade_term(const struct options *options, const char *scratch)
               publish_prepare(&term) && has_uploads(&term) &&
               vanished_check(&term) && decisions_check(&term, &has_decisions) &&
               convert(&term) && grade_labs(&term) &&
-              (!has_decisions || vanished_note_decisions(&term));
+              (options->grade.check || vanished_remember(&term, has_decisions));
 
     int status = ok ? conclude(&term) : STATUS_USAGE;
     term_close(&term);

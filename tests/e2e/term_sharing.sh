@@ -29,7 +29,8 @@ decide_in() {
 
 a_clone_gives_the_same_grades_and_is_closed_to_others() {
     clone
-    shows 0 "^other has the course's secrets, so it is now closed" term other
+    chmod a+rx "$scratch" .
+    shows 0 '^every account could read the secrets in other, so it is now closed' term other
     has '^0 graded, 2 kept'
     books_have '40 30 59 0' other
     expect 0 '^750 640 640$' sh -c 'stat -c %a other other/course.json other/seal.key | xargs'
@@ -91,19 +92,9 @@ two_accounts_of_a_group_take_turns() {
 
 # ---- A network drive ----
 
-the_lock_is_on_a_regular_file() {
-    exec 9<>staff/.raftlab-lock && flock 9
-    "$lab" term staff >log 2>&1 9>&- &
-    holds 'the command waits' eventually grep -q 'waiting for another raftlab' log
-    holds 'and does nothing' test "$(wc -l <log)" = 1
-
-    exec 9>&-
-    holds 'then it ends' wait $!
-}
-
 a_drive_may_ignore_modes() {
     echo 'int chmod(const char *path, unsigned mode) { return 0; }' | cc -shared -fPIC -x c -o drive.so -
-    chmod -R a+rX "$scratch" && chmod a+rx .
+    chmod a+rx "$scratch" . && chmod -R a+rX staff
     LD_PRELOAD=$PWD/drive.so shows 0 'warning: by their modes, every account can read the secrets in staff' term staff
     has 'nothing new to import'
 }

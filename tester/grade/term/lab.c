@@ -23,7 +23,6 @@
 #include "tester/grade/term/owners.h"
 #include "tester/grade/term/person_rows.h"
 #include "tester/grade/term/publish.h"
-#include "tester/grade/term/vanished.h"
 #include "tester/util/text.h"
 
 /* The lab has the pages from `first` up to `end` of the scorebook. */
@@ -126,7 +125,6 @@ static void add_hashes(json_t *deadline, const json_t *graded)
 static bool record(const struct due_class *class, double *revision)
 {
     json_auto_t *deadline = json_deep_copy(class->deadline);
-    vanished_note_tables(class->due, deadline);
     add_hashes(deadline, class->records.deadline);
 
     /* Until it is run again, a converted deadline keeps the rubric of 0.10. */

@@ -52,10 +52,17 @@ bool sharing_lock(const char *course, bool is_preview)
     return flock(fd, kind) == 0;
 }
 
+static bool is_open_to_all(const char *path)
+{
+    return mode_of(path) != 0 && !file_is_private(path);
+}
+
+/* A folder above the course may hide it, but only until the course is moved. */
 void sharing_hide_secrets(const char *course)
 {
     OWNED char *secret = text_of("%s/" COURSE_FILE, course);
     OWNED char *key = text_of("%s/" COURSE_KEY_FILE, course);
+    bool was_open = is_open_to_all(secret) || is_open_to_all(key);
     if (!(mode_of(course) & S_IXOTH) ||
         !((mode_of(secret) | mode_of(key)) & S_IROTH)) {
         return;
@@ -67,15 +74,14 @@ void sharing_hide_secrets(const char *course)
         chmod(*path, mode_of(*path) & ~S_IRWXO);
     }
 
-    if (!(mode_of(course) & S_IXOTH)) {
-        printf("%s has the course's secrets, so it is now closed to accounts "
-               "outside its group\n",
-               course);
-    } else if (!file_is_private(secret) ||
-               (mode_of(key) != 0 && !file_is_private(key))) {
+    if (is_open_to_all(secret) || is_open_to_all(key)) {
         complain("warning: by their modes, every account can read the secrets "
                  "in %s, and you cannot change those modes; ask its owner, or "
                  "make sure that the drive itself keeps students out",
                  course);
+    } else if (was_open) {
+        printf("every account could read the secrets in %s, so it is now "
+               "closed to those outside its group\n",
+               course);
     }
 }

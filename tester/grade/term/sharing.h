@@ -13,7 +13,7 @@ void sharing_set_umask(const char *course);
 [[nodiscard]] bool sharing_lock(const char *course, bool is_preview);
 
 /* Close the course to other accounts if its secrets are open to them. A line
- * says what was done, or that it is impossible. */
+ * says if anybody could read them, or still can. */
 void sharing_hide_secrets(const char *course);
 
 #endif

@@ -14,21 +14,32 @@
 #include "tester/util/seal.h"
 #include "tester/util/text.h"
 
-/* ---- The decisions --------------------------------------------------------*/
+/* ---- What the record remembers --------------------------------------------*/
 
-#define DECIDED "decided.txt" /* in the record */
+/* A folder of the record has such a file for each table that it depends on. */
+#define MARK "needs-%s.txt"
 
-bool vanished_note_decisions(const struct term *term)
+static bool is_marked(const char *folder, const char *table)
 {
-    return term->options->grade.check || file_exists(term->record, DECIDED) ||
-           file_write(term->record, DECIDED,
-                      bytes_of_text(COURSE_DECISIONS " has had rows, so the "
-                                                     "term needs it.\n"));
+    OWNED char *name = text_of(MARK, table);
+    return file_exists(folder, name);
 }
 
-static bool has_decisions(const struct term *term)
+static bool mark(const char *folder, const char *table)
 {
-    if (decisions_exist(term) || !file_exists(term->record, DECIDED)) {
+    OWNED char *name = text_of(MARK, table);
+    OWNED char *text = text_of("The term stops if %s.csv vanishes.\n", table);
+    return is_marked(folder, table) ||
+           file_write(folder, name, bytes_of_text(text));
+}
+
+/* ---- The decisions --------------------------------------------------------*/
+
+#define DECISIONS "decisions"
+
+static bool keeps_decisions(const struct term *term)
+{
+    if (decisions_exist(term) || !is_marked(term->record, DECISIONS)) {
         return true;
     }
 
@@ -68,11 +79,11 @@ static bool has_no_copy_of_decisions(const struct term *term)
 
 /* ---- The tables of a deadline ---------------------------------------------*/
 
-static const char *const tables[] = {"book.csv", "teams.csv", "times.csv",
-                                     NULL};
+static const char *const tables[] = {"book", "teams", "times", NULL};
 
-static bool has_table(const struct due *due, const char *name)
+static bool has_table(const struct due *due, const char *table)
 {
+    OWNED char *name = text_of("%s.csv", table);
     struct listing folder = listing_of(lab_xstrdup(due->uploads));
     bool has = false;
     for (int i = 0; i < folder.count; i++) {
@@ -82,30 +93,26 @@ static bool has_table(const struct due *due, const char *name)
     return has;
 }
 
-void vanished_note_tables(const struct due *due, json_t *deadline)
+static bool has_tables(const struct term *term, const struct due *due)
 {
-    if (!due->uploads) {
-        return;
-    }
-
-    json_t *names = json_array();
-    for (const char *const *name = tables; *name; name++) {
-        if (has_table(due, *name)) {
-            json_array_append_new(names, json_string(*name));
+    OWNED char *folder = term_record_of(term, due);
+    for (const char *const *table = tables; due->uploads && *table; table++) {
+        if (is_marked(folder, *table) && !has_table(due, *table)) {
+            complain("%s/%s.csv was graded, and is now missing. Put it back. "
+                     "To grade without it, leave only its row of headings "
+                     "there.",
+                     due->uploads, *table);
+            return false;
         }
     }
-    json_object_set_new(deadline, "tables", names);
+    return true;
 }
 
-static bool has_tables(const struct due *due)
+static bool mark_tables(const struct term *term, const struct due *due)
 {
-    const json_t *had;
-    for (size_t i = 0;
-         due->uploads && (had = member_at(due->recorded, "tables", i)); i++) {
-        if (json_is_string(had) && !has_table(due, json_string_value(had))) {
-            complain("%s/%s was graded, and is now missing. Put it back. To "
-                     "grade without it, leave only its row of headings there.",
-                     due->uploads, json_string_value(had));
+    OWNED char *folder = term_record_of(term, due);
+    for (const char *const *table = tables; due->uploads && *table; table++) {
+        if (has_table(due, *table) && !mark(folder, *table)) {
             return false;
         }
     }
@@ -156,11 +163,22 @@ static bool has_key(const struct term *term)
     return !is_needed;
 }
 
+/* ---- All of it ------------------------------------------------------------*/
+
 bool vanished_check(const struct term *term)
 {
-    bool ok = has_no_copy_of_decisions(term) && has_decisions(term);
+    bool ok = has_no_copy_of_decisions(term) && keeps_decisions(term);
     for (size_t i = 0; ok && i < term->count; i++) {
-        ok = has_tables(&term->dues[i]);
+        ok = has_tables(term, &term->dues[i]);
     }
     return ok && has_key(term);
+}
+
+bool vanished_remember(const struct term *term, bool has_decisions)
+{
+    bool ok = !has_decisions || mark(term->record, DECISIONS);
+    for (size_t i = 0; ok && i < term->count; i++) {
+        ok = mark_tables(term, &term->dues[i]);
+    }
+    return ok;
 }

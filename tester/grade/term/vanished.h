@@ -14,10 +14,8 @@
  * there no copy of the decisions that might have other rows? */
 [[nodiscard]] bool vanished_check(const struct term *term);
 
-/* Remember that the table of decisions has rows. */
-[[nodiscard]] bool vanished_note_decisions(const struct term *term);
-
-/* Enter the tables that it has in uploads/ into a deadline for the record. */
-void vanished_note_tables(const struct due *due, json_t *deadline);
+/* Once the deadlines have been graded, remember their tables, and whether that
+ * of the decisions has rows. No preview may call it. */
+[[nodiscard]] bool vanished_remember(const struct term *term, bool has_decisions);
 
 #endif

@@ -10,6 +10,7 @@
 #include "tester/grade/class/ids.h"
 #include "tester/grade/class/matching.h"
 #include "tester/grade/class/out_folder.h"
+#include "tester/grade/points.h"
 #include "tester/grade/standing.h"
 #include "tester/grade/status.h"
 #include "tester/grade/term/grades_cells.h"
@@ -213,6 +214,71 @@ static void add_people(const struct import *import, const char *submission,
     }
 }
 
+static size_t count_rows(const struct import *import, const char *submission)
+{
+    const struct table *table = &import->table;
+    size_t count = 0;
+    for (size_t row = table->first; row < table->count; row++) {
+        OWNED char *cell = grades_cell(table, row, "submission");
+        count += strcmp(cell, submission) == 0;
+    }
+    return count;
+}
+
+/* Find the score that the batch wrote into this row, which is NULL for none.
+ * False: it has not recorded that. */
+static bool find_given_score(const struct import *import,
+                             const char *submission, const json_t **score)
+{
+    const json_t *results = import->batch->results;
+    const json_t *people = json_object_get(results, "people");
+    const json_t *result =
+        json_object_get(json_object_get(results, "submissions"), submission);
+    OWNED char *id = cell_under(import, "id"),
+               *name = cell_under(import, "name");
+    OWNED char *key = text_of("%s/%s", id, name);
+
+    *score = json_object_get(people, key);
+    if (!*score && !member_flag(result, "removed")) {
+        *score = json_object_get(result, "score");
+    }
+
+    /* The first releases recorded only the scores of submissions. */
+    return people || (result && count_rows(import, submission) == 1);
+}
+
+/* The term derives each score from the reports, and so would undo an edit. */
+static bool has_given_score(const struct import *import, const char *submission)
+{
+    const json_t *given;
+    OWNED char *cell = cell_under(import, "score");
+    OWNED char *status = cell_under(import, "status");
+
+    /* For such a row, the batch remembers the score from before the fault. */
+    bool is_unsettled =
+        !is_filled(cell) &&
+        strcmp(status, grade_status_word(GRADE_NOT_GRADED)) == 0;
+    if (is_unsettled || !find_given_score(import, submission, &given)) {
+        return true;
+    }
+
+    double score;
+    if (given ? table_number(cell, &score) &&
+                    points_rounded(score) ==
+                        points_rounded(json_number_value(given))
+              : !is_filled(cell)) {
+        return true;
+    }
+
+    OWNED char *was =
+        given ? text_of("%.9g", json_number_value(given)) : lab_xstrdup("none");
+    return table_complain(&import->table, import->row,
+                          "the score is '%s', but the batch gave %s; restore "
+                          "that cell, and after the import enter your "
+                          "correction in " COURSE_DECISIONS,
+                          cell, was);
+}
+
 static bool read_rows(struct import *import)
 {
     bool ok = true;
@@ -222,7 +288,7 @@ static bool read_rows(struct import *import)
         json_auto_t *upload = NULL;
         if (is_filled(submission)) {
             upload = upload_of(import, submission);
-            ok = upload != NULL;
+            ok = upload && has_given_score(import, submission);
         }
         if (upload) {
             add_people(import, submission, upload);

@@ -222,7 +222,7 @@ static int replay_one(const struct options *options,
     interrupt_watch();
     struct replay replay = {
         .options = options, .look = look_now(options), .taped = taped};
-    if (!recording_open(&replay.recording, options)) {
+    if (!recording_open(&replay.recording, options, test)) {
         recording_drop(&replay.recording);
         return STATUS_USAGE;
     }

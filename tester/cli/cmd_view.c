@@ -12,6 +12,7 @@
 #include "tester/debug/view/picture.h"
 #include "tester/run/report/print_replay.h"
 #include "tester/run/setup/code_ran.h"
+#include "tester/run/setup/privacy.h"
 #include "tester/util/new_file.h"
 #include "tester/util/text.h"
 
@@ -183,6 +184,7 @@ static int cmd_view(const struct options *options)
         return STATUS_USAGE;
     }
     view_options = options;
+    privacy_follow_file(options->names[0]);
     bool written = convert(tape, format->write, path);
     if (written && path == beside) {
         print_code(tape_head(tape));

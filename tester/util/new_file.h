@@ -24,6 +24,10 @@ struct new_file {
  * struct may not move until it is kept or dropped. */
 enum lab_err new_file_open(struct new_file *file, const char *path);
 
+/* Close each file that this process begins from now on to other accounts,
+ * whatever the mode of the one that it replaces. */
+void new_file_make_private(void);
+
 /* Give it its name. On LAB_EIO errno says why that failed, and the old file is
  * still there. Afterwards file holds nothing in either case. */
 enum lab_err new_file_keep(struct new_file *file);

@@ -8,6 +8,7 @@
 
 #include "tester/cluster/tape/json.h"
 #include "tester/cluster/tape/write.h"
+#include "tester/run/setup/privacy.h"
 
 static bool refuse(const char *option, const char *path, int error)
 {
@@ -15,10 +16,15 @@ static bool refuse(const char *option, const char *path, int error)
     return false;
 }
 
-bool recording_open(struct recording *recording, const struct options *options)
+bool recording_open(struct recording *recording, const struct options *options,
+                    const struct lab_test *test)
 {
     const char *tape = options->tape_path, *trace = options->trace_path;
     *recording = (struct recording){.options = options};
+    if (tape || trace) {
+        privacy_follow_test(test);
+    }
+
     if (tape && new_file_open(&recording->tape, tape) != LAB_OK) {
         return refuse("--tape", tape, errno);
     }

@@ -18,7 +18,8 @@ struct recording {
 
 /* Open the files that the options name, if any. False: that failed, and one
  * line was printed. The struct may not move until recording_drop(). */
-bool recording_open(struct recording *recording, const struct options *options);
+bool recording_open(struct recording *recording, const struct options *options,
+                    const struct lab_test *test);
 
 /* For lab_run.tape_fd; 0: nothing is recorded. */
 int recording_fd(const struct recording *recording);

@@ -15,6 +15,7 @@
 #include "tester/labs/registry.h"
 #include "tester/run/rubric/description.h"
 #include "tester/run/setup/interrupt.h"
+#include "tester/run/setup/privacy.h"
 #include "tester/run/setup/selection.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -74,6 +75,7 @@ static bool choose_tests(struct hunt *hunt)
     for (size_t i = 0; i < count; i++) {
         if (hunt->lab || suits_a_library(all[i])) {
             bool is_random = hunt->lab || all[i]->random;
+            privacy_follow_test(all[i]);
             hunt->tests[hunt->test_count++] = (struct hunted){
                 .test = all[i],
                 .kind = is_random ? HUNTED_RANDOM : HUNTED_DIRECTED};
@@ -457,6 +459,7 @@ static bool read_known(struct hunt *hunt)
     char error[BASELINE_ERROR_BYTES];
     hunt->baseline.is_code = is_code_of_rule;
     for (int i = 0; i < hunt->options.hunt.known_count; i++) {
+        privacy_follow_file(hunt->options.hunt.known[i]); /* it has scenarios */
         if (!baseline_read(&hunt->baseline, hunt->options.hunt.known[i],
                            error)) {
             complain("%s", error);

@@ -177,3 +177,77 @@ struct bytes gradebook_file(const struct gradebook *book)
     free(writer.columns.at);
     return bytes_of(text, size);
 }
+
+/* ---- What Moodle may skip -----------------------------------------------*/
+
+static bool has_zero(const struct gradebook *book, size_t row)
+{
+    double score;
+    return table_number(book->scores[row], &score) && score == 0;
+}
+
+/* The grade's date follows the submission's, and is "-" until there is one. */
+static bool has_foreign_date(const struct gradebook *book, size_t row)
+{
+    const struct table *table = &book->table;
+    if (table_column(table, "lastmodifiedgrade") >= 0) {
+        return false;
+    }
+
+    for (size_t k = table->columns; k-- > 0;) {
+        if (moodle_requires(table, k)) {
+            OWNED char *date = table_cell(table, row, k);
+            return date[strspn(date, "-")] != '\0';
+        }
+    }
+    return false;
+}
+
+/* No content of a cell avoids these (locallib.php and importgradeslib.php of
+ * Moodle's offline feedback). Newer versions test the number for truth, however
+ * it is spelt. All read only English dates, and take any other for older than
+ * the grade; a date of our own would let the import undo a marker's change. */
+static const struct {
+    bool (*concerns)(const struct gradebook *book, size_t row);
+    const char *advice;
+} moodle_skips[] = {
+    {has_zero, "Moodle may skip a score of 0, so check these after the import, "
+               "and enter them by hand if necessary"},
+    {has_foreign_date,
+     "Moodle may skip rows whose dates are not in English. If nobody has "
+     "changed a grade since the export, let the upload update records that "
+     "were modified more recently in Moodle. This concerns"},
+};
+
+/* The caller frees it. */
+static char *name_in(const struct table *table, size_t row)
+{
+    int column = table_column(table, HEADINGS_OF_NAMES);
+    OWNED char *cell = table_cell(table, row, column >= 0 ? (size_t)column : 0);
+    return text_as_line(cell);
+}
+
+json_t *gradebook_file_advice(const struct gradebook *book)
+{
+    const struct table *table = &book->table;
+    json_t *lines = json_array();
+    if (!table->path || class_list_origin(table) != LAYOUT_MOODLE) {
+        return lines;
+    }
+
+    for (size_t i = 0; i < countof(moodle_skips); i++) {
+        OWNED char *names = NULL;
+        for (size_t row = table->first; row < table->count; row++) {
+            if (book->scores[row] && moodle_skips[i].concerns(book, row)) {
+                OWNED char *name = name_in(table, row);
+                text_add(&names, "%s%s", names ? "; " : "", name);
+            }
+        }
+
+        if (names) {
+            OWNED char *line = text_of("%s: %s", moodle_skips[i].advice, names);
+            json_array_append_new(lines, text_json(line));
+        }
+    }
+    return lines;
+}

@@ -15,4 +15,8 @@
 /* CSV in UTF-8, with the export's delimiter. The caller frees it. */
 struct bytes gradebook_file(const struct gradebook *book);
 
+/* A list of lines that name the rows which the platform may skip, and say what
+ * to do. It is empty without a grade book. The caller owns it. */
+json_t *gradebook_file_advice(const struct gradebook *book);
+
 #endif

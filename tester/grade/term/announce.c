@@ -32,6 +32,14 @@ static bool name_if_new(const char *folder, const char *name, const char *lead,
     return is_new;
 }
 
+static void print_advice(const json_t *results)
+{
+    const json_t *line;
+    for (size_t i = 0; (line = member_at(results, RESULTS_ADVICE, i)); i++) {
+        printf("  %s\n", json_string_value(line));
+    }
+}
+
 static bool name_files(const struct term *term, const struct due *due,
                        json_t *results)
 {
@@ -42,6 +50,9 @@ static bool name_files(const struct term *term, const struct due *due,
     bool any = has_book ? name_if_new(folder, OUT_BOOK, "import", last, results)
                         : name_if_new(folder, "grades.csv",
                                       "enter the scores of", last, results);
+    if (any) {
+        print_advice(results);
+    }
     any |= name_if_new(folder, "feedback.zip", "upload", last, results);
 
     return any;
@@ -55,6 +66,7 @@ static bool keep_results(const struct term *term, bool names_files)
          due++) {
         json_t *results = term_take_over(term, due, STEP_RESULTS);
         any |= results && names_files && name_files(term, due, results);
+        json_object_del(results, RESULTS_ADVICE);
         json_object_set_new(deadlines, due->name, results);
     }
     if (names_files && !any) {

@@ -12,6 +12,9 @@
 
 #define STEP_RESULTS "results"
 
+/* A member of the results, from gradebook_file_advice(). It is not recorded. */
+#define RESULTS_ADVICE "advice"
+
 /* The last results of a deadline, which the caller owns. They may be empty. */
 json_t *announce_last(const struct term *term, const struct due *due);
 

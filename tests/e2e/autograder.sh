@@ -134,7 +134,7 @@ for lacks in namespaces namespaces,landlock; do
     # What the script has compiled itself has no hash of its sources.
     [ $lacks = namespaces ] && confirmed=0 || confirmed=1
     shows "$confirmed" '^seal: valid' appeal "$home/results/report.json" --impl $compact \
-        --rubric "$scratch/staff/raft.json" --seal "$scratch/staff/key" \
+        --rubric "$home/source/raftlab/rubrics/raft.json" --seal "$scratch/staff/key" \
         --submitted 2027-01-31T21:22:32Z
     has '^rubric and options: the same'
     gradescope $lacks "$scratch/thief.c"

@@ -100,6 +100,16 @@ what_explains_a_private_failure_is_private() {
     has_mode 600 why.html shrunk.*
 }
 
+a_hunt_is_as_private_as_its_known_scenarios() {
+    thorough || return
+    open_folder
+    shows 0 '^hunting' hunt --impl "$raft" --seeds 1 -j 1 -o open
+    install -m 600 open/findings.json known.json
+    shows 0 '^hunting' hunt --impl "$raft" --seeds 1 -j 1 -o closed --known known.json
+    has_mode 644 open/findings.json
+    has_mode 600 closed/findings.json
+}
+
 a_tape_is_as_private_as_the_test_of_a_course() {
     thorough || return
     open_folder

@@ -101,7 +101,6 @@ what_explains_a_private_failure_is_private() {
 }
 
 a_hunt_is_as_private_as_its_known_scenarios() {
-    thorough || return
     open_folder
     shows 0 '^hunting' hunt --impl "$raft" --seeds 1 -j 1 -o open
     install -m 600 open/findings.json known.json
@@ -111,7 +110,6 @@ a_hunt_is_as_private_as_its_known_scenarios() {
 }
 
 a_tape_is_as_private_as_the_test_of_a_course() {
-    thorough || return
     open_folder
     cp -R --no-preserve=mode "$root/tests/data/own/course" staff
 

@@ -50,6 +50,13 @@ each_row_with_a_foreign_date_is_named_with_the_option() {
     expect 0 "^Teilnehmer/in1,Ada Ash,10,$day,$day" cat staff/grades/2A/gradebook.csv
 }
 
+an_english_worksheet_without_the_date_of_the_grade_has_no_foreign_one() {
+    book 'Identifier,Full name,Grade,Last modified (submission)' 'Participant 1,Ada Ash,,2027-02-01 10:00' \
+        'Participant 2,Bob Birch,,-' 'Participant 3,Cy Cedar,,-'
+    shows 0 '^  Moodle may skip a score of 0' term staff -j 1
+    has_no 'dates are not'
+}
+
 another_platform_gets_no_such_advice() {
     book 'name,Lab 2A' 'Ada Ash,' 'Bob Birch,' 'Cy Cedar,'
     shows 0 '^import ' term staff -j 1

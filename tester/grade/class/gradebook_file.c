@@ -190,7 +190,7 @@ static bool has_zero(const struct gradebook *book, size_t row)
 static bool has_foreign_date(const struct gradebook *book, size_t row)
 {
     const struct table *table = &book->table;
-    if (table_column(table, "lastmodifiedgrade") >= 0) {
+    if (table_column(table, "lastmodifiedgrade lastmodifiedsubmission") >= 0) {
         return false;
     }
 
@@ -214,8 +214,8 @@ static const struct {
     {has_zero, "Moodle may skip a score of 0, so check these after the import, "
                "and enter them by hand if necessary"},
     {has_foreign_date,
-     "Moodle may skip rows whose dates are not in English. If nobody has "
-     "changed a grade since the export, let the upload update records that "
+     "Moodle may skip rows whose dates are not in English. Unless somebody "
+     "has edited a grade since the export, let the upload update records that "
      "were modified more recently in Moodle. This concerns"},
 };
 

@@ -8,6 +8,7 @@
 #include "base/owned.h"
 #include "tester/grade/class/batch.h"
 #include "tester/grade/class/deadline_file.h"
+#include "tester/grade/class/gradebook_file.h"
 #include "tester/grade/class/review.h"
 #include "tester/grade/lateness.h"
 #include "tester/grade/remarks.h"
@@ -225,6 +226,8 @@ static bool conclude(const struct lab *lab, size_t page,
         json_pack("{s:o, s:O, s:I}", TERM_TALLY,
                   tally_json(&lab->scorebook.pages[page].tally), "remarks",
                   remarks_all(), "not_graded", (json_int_t)batch->not_graded);
+    json_object_set_new(results, RESULTS_ADVICE,
+                        gradebook_file_advice(&batch->records->book));
     return term_hand_over(lab->term, class->due, STEP_RESULTS, results);
 }
 

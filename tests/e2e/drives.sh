@@ -56,6 +56,12 @@ a_learner_gets_a_folder() {
     has_no_leftover
 }
 
+a_course_needs_a_closed_folder_if_no_mode_can_change() {
+    mkdir -m 755 open && mkdir -m 770 closed
+    on_drive owner,modes 2 'cannot close open' new --course open
+    on_drive owner,modes 0 'raftlab term closed' new --course closed
+}
+
 # grades_a_term <traits>
 grades_a_term() {
     on_drive "$1" 0 'raftlab term staff' new --course staff

@@ -72,10 +72,13 @@ static bool make(const char *folder, const char *name, const char *text)
     return true;
 }
 
-/* This also covers the rubrics and hidden tests that the staff add later. */
+/* This also covers the rubrics and hidden tests that the staff add later. A
+ * network drive may let nobody change the mode that it gives all folders. */
 static bool close_to_others(const char *folder)
 {
-    bool is_closed = chmod(folder, 0700) == 0;
+    struct stat about;
+    bool is_closed = chmod(folder, 0700) == 0 ||
+                     (stat(folder, &about) == 0 && !(about.st_mode & S_IRWXO));
     if (!is_closed) {
         complain("cannot close %s to other accounts: %s; name a folder that "
                  "you own",

@@ -47,26 +47,39 @@ static json_t *row_without_names(const json_t *row, const json_t *visible)
     return copy;
 }
 
-static void remove_names(json_t *report, const char *list,
-                         const json_t *visible)
+/* A term's correction may bear the name of its deadline, which is no secret.
+ * Without tests there is no telling, and no part has points of its own. */
+static json_t *correction_without_names(const json_t *correction,
+                                        const json_t *tests,
+                                        const json_t *visible)
 {
-    if (!json_object_get(report, list)) {
-        return;
+    if (element_with(tests, "part", member_text(correction, "part"))) {
+        return row_without_names(correction, visible);
     }
 
-    const json_t *row;
-    json_t *rows = json_array();
-    for (size_t i = 0; (row = member_at(report, list, i)); i++) {
-        json_array_append_new(rows, row_without_names(row, visible));
+    json_t *copy = json_copy((json_t *)correction);
+    if (!tests) {
+        json_object_del(copy, "part");
     }
-    json_object_set_new(report, list, rows);
+    return copy;
 }
 
 json_t *hidden_parts_removed(const json_t *report)
 {
+    const json_t *row, *tests = json_object_get(report, "tests");
     json_auto_t *visible = visible_parts(report);
+    json_auto_t *rows = json_array(), *corrections = json_array();
+    for (size_t i = 0; (row = json_array_get(tests, i)); i++) {
+        json_array_append_new(rows, row_without_names(row, visible));
+    }
+    for (size_t i = 0; (row = member_at(report, "corrections", i)); i++) {
+        json_array_append_new(corrections,
+                              correction_without_names(row, tests, visible));
+    }
+
     json_t *copy = json_copy((json_t *)report);
-    remove_names(copy, "tests", visible);
-    remove_names(copy, "corrections", visible);
+    json_object_update_existing_new(
+        copy,
+        json_pack("{s:O, s:O}", "tests", rows, "corrections", corrections));
     return copy;
 }

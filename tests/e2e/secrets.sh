@@ -164,7 +164,7 @@ no_correction_names_a_hidden_part() {
     mkdir -p staff/uploads/raft/refused && cp "$raft" staff/uploads/raft/red.c && echo text >staff/uploads/raft/refused/notes.pdf
     printf '%s\n' name,team ada,red bob,red absent, refused, >staff/uploads/raft/teams.csv
     printf '%s\n' name,deadline,part,points,score,reason red,raft,covert-gate,-1,,style red,raft,2A,-1,,layout \
-        bob,raft,covert-later,-2,,late {absent,refused},raft,covert-gate,,5,mail >staff/decisions.csv
+        bob,raft,covert-later,-2,,late ada,raft,,1,,thanks {absent,refused},raft,covert-gate,,5,mail >staff/decisions.csv
 
     shows 0 '' term staff -j 1
     unzip -q staff/grades/raft/feedback.zip -d feedback
@@ -172,7 +172,8 @@ no_correction_names_a_hidden_part() {
     expect 0 'for part 2A, .*layout' cat staff/grades/raft/{people/*,reports/*/student}/feedback.txt
     has 'not shown.*style'
     has 'not shown.*late'
-    counted 'corrections without tests' "$(grep -c 'not shown.*mail' "$out")" 2
+    counted 'corrections without tests' "$(grep -c '^the staff set the score to 5: mail' "$out")" 2
+    has 'for part raft, .*thanks'
 }
 
 run_cases "$@"

@@ -16,6 +16,7 @@
 
 /* Once the deadlines have been graded, remember their tables, and whether that
  * of the decisions has rows. No preview may call it. */
-[[nodiscard]] bool vanished_remember(const struct term *term, bool has_decisions);
+[[nodiscard]] bool vanished_remember(const struct term *term,
+                                     bool has_decisions);
 
 #endif

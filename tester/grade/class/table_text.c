@@ -10,6 +10,7 @@
 
 #include "base/text.h"
 #include "base/text_file.h"
+#include "tester/util/advice.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -129,13 +130,12 @@ static char *from_code_page(struct table_file file, struct bytes raw,
     if (!file.encoding) {
         complain(
             "%s:%zu: the row '%s' is not UTF-8%s; save the file as \"CSV "
-            "UTF-8\", or name its code page, as in --encoding %s, or "
-            "\"encoding\" in course.json",
+            "UTF-8\", or name its code page, as in %s",
             file.path, survey.first_number, survey.first,
             is_binary
                 ? ", so this is not a text file, or is UTF-16 without its mark"
                 : "",
-            is_binary ? "UTF-16LE" : "windows-1250");
+            advice_on(is_binary ? ADVICE_UTF16 : ADVICE_CODE_PAGE));
         return NULL;
     }
     return converted(file.path, raw, file.encoding);
@@ -151,8 +151,8 @@ static char *from_old_file(struct table_file file, struct bytes raw)
 
     if (file.encoding) {
         complain("note: %s is read as Windows-1252, as when an earlier release "
-                 "graded this batch; to apply --encoding, name the file again",
-                 file.path);
+                 "graded this batch; %s",
+                 file.path, advice_on(ADVICE_REREAD));
     }
     char *result = converted(file.path, bytes_of(text, size), "Windows-1252");
     free(text);

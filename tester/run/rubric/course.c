@@ -12,6 +12,7 @@
 #include "base/text_file.h"
 #include "tester/run/cage/compiler.h"
 #include "tester/run/rubric/description.h"
+#include "tester/util/advice.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
@@ -288,11 +289,13 @@ bool course_open(struct course *course, const char *folder)
     begin(course, folder);
     if (stat(course->path, &status) != 0 &&
         (errno == ENOENT || errno == ENOTDIR)) {
+        OWNED char *here = text_of("the current folder is one, so write %s",
+                                   advice_on(ADVICE_THIS_COURSE));
         const char *advice =
             strcmp(text_base_name(folder), COURSE_FILE) == 0
                 ? "name the folder that holds this file"
             : stat(COURSE_FILE, &status) == 0
-                ? "the current folder is one, so write --course ."
+                ? here
                 : "'raftlab new --course FOLDER' starts a course";
         snprintf(course->error, sizeof(course->error),
                  "'%s' is not a folder with a " COURSE_FILE "; %s", folder,

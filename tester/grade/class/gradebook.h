@@ -10,11 +10,12 @@
 #include "tester/run/setup/options.h"
 
 struct gradebook {
-    struct table table; /* its path is NULL if there is no grade book */
-    size_t column;      /* for the scores */
-    double maximum;     /* of that column; 0: unknown */
-    double max_score;   /* of what is entered; the caller sets it */
-    bool has_sums;      /* those of a lab so far; likewise */
+    struct table table;      /* its path is NULL if there is no grade book */
+    size_t column;           /* for the scores */
+    bool is_chosen_by_title; /* its heading has the name of the deadline */
+    double maximum;          /* of that column; 0: unknown */
+    double max_score;        /* of what is entered; the caller sets it */
+    bool has_sums;           /* those of a lab so far; likewise */
     bool has_decimal_comma;
     char **scores;   /* for each row, the text of its new score, or NULL */
     size_t replaced; /* scores that were there before, and differ */
@@ -28,6 +29,15 @@ struct gradebook {
                                   const struct options *options,
                                   const char *title);
 void gradebook_free(struct gradebook *book);
+
+/* That of the column for the scores; the caller frees it. */
+char *gradebook_heading(const struct gradebook *book);
+
+/* False: one of these people has a score in that column, and a line asks the
+ * staff to name the right one. */
+[[nodiscard]] bool gradebook_check_empty(const struct gradebook *book,
+                                         const struct roster *roster,
+                                         const struct options *options);
 
 /* Does the book excuse this person? If so, the second function adds them to
  * `excused`. */

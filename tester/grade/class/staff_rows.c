@@ -81,6 +81,16 @@ bool reading_time(const struct reading *r, const char *text, time_t *when)
     return !flaw || table_complain(&r->table, r->row, "'%s' %s", text, flaw);
 }
 
+bool reading_deadline(const struct reading *r, const char *text, time_t *when)
+{
+    if (!reading_time(r, text, when)) {
+        return false;
+    }
+
+    *when = rubric_last_second(r->tables->rubric, text, *when);
+    return true;
+}
+
 bool reading_give_time(struct reading *r, const char *member, const char *part,
                        const char *text)
 {

@@ -67,6 +67,10 @@ bool cell_is_blank(const char *cell);
 [[nodiscard]] bool reading_time(const struct reading *r, const char *text,
                                 time_t *when);
 
+/* The same for the end of an extension: see rubric_last_second(). */
+[[nodiscard]] bool reading_deadline(const struct reading *r, const char *text,
+                                    time_t *when);
+
 /* That of the current person's submission, if there is one. It is borrowed. */
 json_t *reading_standing(const struct reading *r);
 

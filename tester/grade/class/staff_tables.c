@@ -13,6 +13,7 @@
 #include "tester/grade/class/staff_rows.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
+#include "tester/run/rubric/course.h"
 #include "tester/util/complain.h"
 #include "tester/util/text.h"
 
@@ -160,8 +161,8 @@ static bool read_moodle_deadline(const struct reading *r, time_t *until)
 
     time_t extended = 0, overridden = 0;
     bool ok =
-        (!granted || reading_time(r, granted + strlen(words), &extended)) &&
-        (cell_is_blank(due) || reading_time(r, due, &overridden));
+        (!granted || reading_deadline(r, granted + strlen(words), &extended)) &&
+        (cell_is_blank(due) || reading_deadline(r, due, &overridden));
     *until = extended > overridden ? extended : overridden;
 
     return ok;
@@ -311,6 +312,20 @@ static void skip_unknown_headings(struct reading *r)
     r->table.first += !r->table.headings && !has_digits && r->table.count > 1;
 }
 
+/* A misspelt name would leave a late upload with the platform's time. */
+static bool has_no_strangers(const struct reading *r)
+{
+    if (!r->strangers || !r->tables->rubric->is_strict ||
+        strcasecmp(text_base_name(r->table.path), COURSE_TIMES) != 0) {
+        return true;
+    }
+
+    complain("in %s, nobody is known as %s; write each name as this deadline's "
+             "download, book.csv or teams.csv has it, or remove its row",
+             r->table.path, r->strangers);
+    return false;
+}
+
 bool staff_tables_read_times(const struct staff_tables *tables,
                              const char *path, const char *part)
 {
@@ -323,9 +338,10 @@ bool staff_tables_read_times(const struct staff_tables *tables,
     r->is_wanted = is_no_withdrawal;
     skip_unknown_headings(r);
     find_part_column(r);
-    return reading_end(
-        r, r->table.count == 0 ||
-               (find_time_columns(r) && reading_rows(r, read_time_row)));
+    return reading_end(r,
+                       r->table.count == 0 || (find_time_columns(r) &&
+                                               reading_rows(r, read_time_row) &&
+                                               has_no_strangers(r)));
 }
 
 bool staff_tables_add_timed_parts(const struct rubric *rubric, const char *path,

@@ -30,7 +30,8 @@ struct staff_tables {
     json_t *withdrawn;   /* the set of tags that tables of times withdraw */
 };
 
-/* part: the one that the whole file is about, or "". */
+/* part: the one that the whole file is about, or "". Under a strict rubric, a
+ * row of times.csv that fits nobody is an error. */
 [[nodiscard]] bool staff_tables_read_times(const struct staff_tables *tables,
                                            const char *path, const char *part);
 

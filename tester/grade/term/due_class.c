@@ -9,6 +9,7 @@
 #include "tester/grade/remarks.h"
 #include "tester/grade/standing.h"
 #include "tester/grade/term/intake.h"
+#include "tester/grade/term/strict.h"
 #include "tester/util/text.h"
 
 /* ---- People and copies ----------------------------------------------------*/
@@ -215,6 +216,11 @@ bool due_class_open(struct due_class *class)
         return false;
     }
 
+    /* The intake goes without this, since it cannot compare refused code. */
+    struct rubric *rubric = &class->own.terms.rubric;
+    rubric->refuses_without_raft =
+        strict_needs_raft(class->term, class->due, rubric);
+
     class->records.last = json_incref(class->deadline);
     json_array_extend(remarks_all(),
                       json_object_get(class->deadline, "remarks"));
@@ -224,7 +230,11 @@ bool due_class_open(struct due_class *class)
     drop_times_of_parts(roster);
     say_whose_sources_are_lost(roster);
 
-    return read_book(class, class->deadline) && check_dates(class);
+    /* "columns" can change when there is no folder for the intake to check. */
+    return read_book(class, class->deadline) &&
+           strict_check_column(class->due, &class->records,
+                               &class->own.terms.options) &&
+           check_dates(class);
 }
 
 void due_class_close(struct due_class *class)

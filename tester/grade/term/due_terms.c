@@ -11,6 +11,7 @@
 #include "tester/grade/precedence.h"
 #include "tester/grade/revision.h"
 #include "tester/grade/term/owners.h"
+#include "tester/grade/term/strict.h"
 #include "tester/run/setup/selection.h"
 #include "tester/util/text.h"
 
@@ -178,7 +179,12 @@ bool due_terms_open(struct due_terms *own, const struct term *term,
 
     options.names = own->names.at;
     options.name_count = own->names.count;
-    return terms_open(&own->terms, &options);
+    if (!terms_open(&own->terms, &options)) {
+        return false;
+    }
+
+    own->terms.rubric.is_strict = due_is_strict(due); /* also a kept one */
+    return true;
 }
 
 void due_terms_close(struct due_terms *own)

@@ -11,6 +11,7 @@
 #include "tester/grade/remarks.h"
 #include "tester/grade/revision.h"
 #include "tester/grade/term/due_terms.h"
+#include "tester/grade/term/strict.h"
 #include "tester/grade/term/supply.h"
 #include "tester/grade/term/uploads.h"
 #include "tester/run/intake/names.h"
@@ -193,6 +194,7 @@ static json_t *deadline_of(const struct due *due, const struct records *records,
     }
     member_set_text(deadline, "zone", terms->options.grade.zone);
 
+    strict_record(due, &records->book, deadline);
     deadline_set_class(deadline, &records->roster);
     json_object_set(deadline, "replaced", records->replaced);
     json_object_set_new(deadline, "remarks", json_copy(remarks_all()));
@@ -220,7 +222,9 @@ static bool take_in(const struct term *term, const struct due *due)
     if (ok && !deadline &&
         batch_is_of_lab(&own.terms, &records.roster, due->uploads) &&
         supply_has_tables(due, &uploads) &&
-        read_tables(&uploads, &records, &own.terms)) {
+        read_tables(&uploads, &records, &own.terms) &&
+        strict_check_downloads(term, due, &records.roster) &&
+        strict_check_column(due, &records, &own.terms.options)) {
         deadline = deadline_of(due, &records, &own.terms);
     }
 

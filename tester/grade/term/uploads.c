@@ -21,7 +21,7 @@ static const char *const table_names[TABLES] = {
     [TABLE_BOOK] = "book.csv",
     [TABLE_TEAMS] = "teams.csv",
     [TABLE_SCORES] = "scores.csv",
-    [TABLE_TIMES] = "times.csv",
+    [TABLE_TIMES] = COURSE_TIMES,
 };
 
 struct reading {
@@ -98,6 +98,11 @@ static bool read_download(struct reading *r, const char *path,
     struct roster *roster = APPEND_TO(r->downloads, r->count);
     bool read = download_read(
         roster, &(struct download){path, scratch, .skipped = skipped});
+
+    bool is_loose = skipped && r->count > 1;
+    for (size_t i = 0; !is_loose && i < roster->student_count; i++) {
+        member_set_text(roster->students[i]->facts, UPLOADS_DOWNLOAD, path);
+    }
 
     /* The files must outlast that roster. */
     free(roster->scratch);
@@ -257,6 +262,8 @@ static void add_download(struct roster *class, const struct roster *download)
 
         struct student *to = roster_add_student(class, from->name, from->path);
         json_object_update(to->standing, from->standing);
+        members_copy(to->facts, from->facts,
+                     (const char *[]){UPLOADS_DOWNLOAD, NULL});
         to->time = from->time ? lab_xstrdup(from->time) : NULL;
         to->upload = from->upload ? lab_xstrdup(from->upload) : NULL;
         to->is_on_time = from->is_on_time;

@@ -15,6 +15,10 @@ enum upload_table {
     TABLES
 };
 
+/* Among the facts of a submission, the path of its download. Loose files have
+ * one only if the folder holds no other download. */
+#define UPLOADS_DOWNLOAD "download"
+
 struct uploads {
     char *tables[TABLES]; /* their paths; NULL: there is none */
 };

@@ -169,6 +169,23 @@ static bool is_other_version(const struct tree *tree,
     return false;
 }
 
+/* Only the staff can say what a service earns on the reference Raft. */
+static void doubt_without_raft(struct chooser *chooser)
+{
+    unsigned roles = 0;
+    for (size_t i = 0; i < chooser->tree->count; i++) {
+        const struct source *source = &chooser->tree->at[i];
+        roles |= source->use == SOURCE_COMPILED ? source_roles(source) : 0;
+    }
+
+    struct choice *choice = &chooser->choice;
+    if (choice->has_work && !choice->doubt && !(roles & ROLE_RAFT)) {
+        choice->doubt = lab_xstrdup(
+            "the service comes without a Raft of its own; add one, or have the "
+            "staff set \"reference_raft\" for this lab in course.json");
+    }
+}
+
 struct choice choose_sources(struct tree *tree,
                              const struct assignment *assignment)
 {
@@ -200,6 +217,9 @@ struct choice choose_sources(struct tree *tree,
         if (!chooser.choice.alternative && source->is_other_version) {
             chooser.choice.alternative = source->name;
         }
+    }
+    if (assignment->needs_raft) {
+        doubt_without_raft(&chooser);
     }
     json_decref(chooser.defined);
     json_decref(chooser.declared);

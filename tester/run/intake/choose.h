@@ -13,6 +13,7 @@ struct assignment {
     unsigned roles;          /* harness/roles.h */
     bool is_warmup, is_full; /* which Raft, if not that of the Raft lab */
     bool checks_races;
+    bool needs_raft;     /* work that comes without one is refused */
     const json_t *files; /* the patterns of the rubric; may be NULL */
     /* The parts of the labs, such as "2A"; NULL ends the list. */
     const char *parts[ASSIGNMENT_PARTS_MAX + 1];

@@ -43,7 +43,8 @@ static void add_part(struct assignment *assignment, const char *part)
 
 struct assignment assignment_of(const struct rubric *rubric)
 {
-    struct assignment assignment = {.files = rubric->files};
+    struct assignment assignment = {.files = rubric->files,
+ .needs_raft = rubric->refuses_without_raft};
     for (size_t i = 0; i < rubric->count; i++) {
         const struct item *item = &rubric->items[i];
         assignment.roles |= item_roles(item);

@@ -15,6 +15,7 @@
 
 /* What the staff give to a term, and the headings that its decisions need. */
 #define COURSE_UPLOADS     "uploads"
+#define COURSE_TIMES       "times.csv"
 #define COURSE_DECISIONS   "decisions.csv"
 #define DECISIONS_HEADINGS "name,deadline,days,until,points,score,accept,reason"
 
@@ -25,6 +26,9 @@ struct course {
     /* Each word after a space; NULL: none. These need the course's program. */
     char *own_tests, *own_labs;
     char *given; /* likewise: files of a handout that may hold a solution */
+    /* The caller may set this for course_rubric(). A deadline then needs a
+     * late_penalty, and includes its last minute if it has no seconds. */
+    bool is_strict;
     char error[1024]; /* file, path within it, and what is wrong */
 };
 
@@ -91,6 +95,12 @@ char *course_key(const char *folder);
  * rubrics hide nothing and have no deadlines, so one line then advises
  * --course, or this option with RUBRIC_BUILT_IN. Blocks on the disk. */
 bool course_is_overlooked(const char *option);
+
+/* For course_rubric(), before an expansion states every penalty. False: the
+ * course is strict, and the rubric's error names a deadline without one. */
+[[nodiscard]] bool course_check_penalties(const struct course *course,
+                                          const char *lab,
+                                          struct rubric *rubric);
 
 /* For course_rubric(). False: rubric->error says which scenario is misplaced.
  */

@@ -429,6 +429,7 @@ static bool remove_parts(const struct change *c)
 static void begin_rubric(const struct course *course, struct rubric *rubric)
 {
     rubric_free(rubric);
+    rubric->is_strict = course->is_strict;
     snprintf(rubric->zone, sizeof(rubric->zone), "%s",
              member_text(course->top, "zone"));
 }
@@ -481,7 +482,8 @@ static bool read_changed(const struct course *course, const char *lab,
     bool read = change_file(&c, top, changes) &&
                 rubric_add_json(rubric, course->path, place, top) &&
                 course_give_dialect(course, lab, rubric) && change_tests(&c) &&
-                remove_parts(&c) && share_totals(&c);
+                remove_parts(&c) && share_totals(&c) &&
+                course_check_penalties(course, lab, rubric);
     json_object_update_existing(rubric->without_points, in_file);
     json_decref(in_file);
     json_decref(c.singles);
@@ -580,7 +582,8 @@ bool course_rubric(const struct course *course, const char *lab,
         OWNED char *path = path_in(course, json_string_value(changes));
         rubric->lab = lab;
         read = rubric_add_file(rubric, path) &&
-               course_give_dialect(course, lab, rubric);
+               course_give_dialect(course, lab, rubric) &&
+               course_check_penalties(course, lab, rubric);
     } else {
         read = read_changed(course, lab, changes, rubric);
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/owned.h"
+#include "tester/util/advice.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 #include "tester/util/timestamp.h"
@@ -35,13 +36,13 @@ void reader_enter(struct reader *r, json_t *object, enum setting_place place)
         const char *key = json_object_iter_key(at);
         next = json_object_iter_next(object, at);
         if (!setting_named(key, place) && strcmp(key, "note") != 0) {
-            bool is_course =
-                strcmp(key, "format") == 0 && json_object_get(object, "labs");
-            reader_wrong(r, key,
-                         is_course ? "this is a course; name its folder with "
-                                     "--course. A rubric has: %s"
-                                   : "unknown member; allowed here: %s",
-                         members);
+            if (strcmp(key, "format") == 0 && json_object_get(object, "labs")) {
+                reader_wrong(r, key, "this is a course; %s. A rubric has: %s",
+                             advice_on(ADVICE_NO_RUBRIC), members);
+            } else {
+                reader_wrong(r, key, "unknown member; allowed here: %s",
+                             members);
+            }
         } else if (r->place && json_is_null(json_object_iter_value(at))) {
             json_object_del(object, key); /* how a course removes a member */
         }
@@ -175,9 +176,11 @@ static void read_time(struct reader *r, const char *member, time_t *when)
     const char *text = reader_text(r, member, "");
     const char *flaw = timestamp_parse(text, hints, when);
 
-    if (timestamp_only_misfits_zone(flaw)) {
+    if (!flaw) {
+        *when = rubric_last_second(r->rubric, text, *when);
+    } else if (timestamp_only_misfits_zone(flaw)) {
         reader_wrong(r, member, "'%.64s' %s", text, flaw);
-    } else if (flaw) {
+    } else {
         reader_wrong(r, member, "must be %s",
                      hints.zone ? "a time, as in 2027-02-01 23:59"
                      : r->place ? TIMESTAMP_FORM

@@ -32,10 +32,13 @@ begin() {
     echo '{"format": "raftlab-course/1", "secret": "known to the staff alone", "labs": {"raft": "raft.json"}}' >"$course/course.json"
 }
 
-# hand_in <deadline> <time> <source...>
+# hand_in <deadline> <time> <source...>: adds a line, so that no download repeats another.
 hand_in() {
-    local folder=$course/uploads/$1
-    mkdir -p "$folder" && cp "${@:3}" "$folder"
+    local folder=$course/uploads/$1 source
+    mkdir -p "$folder"
+    for source in "${@:3}"; do
+        { cat "$source" && echo "int for_$1;"; } >"$folder/${source##*/}"
+    done
     { echo name,submitted && basename -s .c "${@:3}" | sed "s/\$/,$2/"; } >"$folder/times.csv"
 }
 decide() { printf '%s\n' 'name,deadline,days,late days,part' "$@" >"$course/decisions.csv"; }

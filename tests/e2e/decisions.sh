@@ -39,7 +39,7 @@ echo '{"format": "raftlab-course/1", "secret": "known to the staff alone", "labs
 printf '%s\n' name,deadline,days bo,2B,1 >staff/decisions.csv
 for step in a:2A:01 b:2B:02 c:2C:03; do
     IFS=: read -r folder deadline day <<<"$step"
-    cp -R "$folder" "staff/uploads/$deadline"
+    cp -R "$folder" "staff/uploads/$deadline" && echo "int for_$deadline;" >>"staff/uploads/$deadline/ada.c"
     printf '%s\n' name,submitted {ada,bo}",2027-02-${day}T11:00Z" >"staff/uploads/$deadline/times.csv"
 done
 sed -i /^bo/d staff/uploads/2B/times.csv

@@ -47,7 +47,7 @@ a_term_has_the_same_deadlines() {
         name=$(basename "${description%/*}")
         course_of "$name"
         for part in $(jq -r '.parts[]' "$description"); do
-            mkdir "staff/uploads/$part" && echo 'int broken(' >"staff/uploads/$part/ada.c"
+            mkdir "staff/uploads/$part" && echo "int broken_in_$part(" >"staff/uploads/$part/ada.c"
         done
 
         shows 0 '' term staff

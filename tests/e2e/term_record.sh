@@ -167,6 +167,7 @@ the_other_platforms_have_lasting_ids() {
         rm -rf staff/{uploads,record,grades}
         "from_$platform" staff/uploads/2A ada 'Same Name' 1 && "from_$platform" staff/uploads/2A bo 'Same Name' 2
         "from_$platform" staff/uploads/2B ada 'New Name' 3 && "from_$platform" staff/uploads/2B bo 'New Name' 4
+        echo 'int second;' | find staff/uploads/2B -name '*.c' -exec tee -a {} + >/dev/null
         put 2A/times.csv id,submitted bo,2027-02-08T20:00Z
         put 2B/times.csv id,submitted {ada,bo},2027-02-15T20:00Z
         name=2B grades '30/3 30/0'
@@ -220,6 +221,7 @@ a_teams_name_gives_the_time_of_a_members_upload() {
 
 whoever_skips_a_deadline_has_no_score_there() {
     mkdir -p staff/uploads/2{A,B} && tee staff/uploads/{2A/bo,2A/ada,2B/ada}.c <"$scratch/raft.c" >/dev/null
+    echo 'int second;' >>staff/uploads/2B/ada.c
     put 2A/times.csv name,submitted {ada,bo}',on time' cy,
     put 2A/teams.csv name ada bo cy
     put 2B/times.csv name,submitted 'ada,on time'
@@ -569,7 +571,7 @@ first_seed() { jq -r '.tests[0].runs[0].seed' "$1/report.json"; }
 each_deadline_has_seeds_that_nothing_else_reveals() {
     thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01
-    sheet 2B && upload 1 'Ada Ash' ada 02-15
+    sheet 2B && upload 11 'Ada Ash' ada 02-15
     sheet later && upload 1 'Ada Ash' ada 03-01
     grades 100/3
     shows 0 '' grade 2A --course staff --lab raft --impl "$file" --out preview

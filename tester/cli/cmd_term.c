@@ -31,6 +31,7 @@
 #include "tester/run/setup/interrupt.h"
 #include "tester/run/setup/lab_program.h"
 #include "tester/run/setup/selection.h"
+#include "tester/util/advice.h"
 #include "tester/util/child.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
@@ -324,6 +325,7 @@ static int cmd_term(const struct options *given)
 
     struct options options = *given;
     options.grade.course = options.names[0];
+    advice_fit_to_term();
     due_terms_store = terms_option_store;
     sharing_set_umask(options.grade.course);
     interrupt_watch();

@@ -36,6 +36,7 @@ static json_t *expansion_of(const json_t *definition, struct course *course,
                                ? text_of("%s", name)
                                : text_of("%s/%s", course->folder, name);
         json_auto_t *file = json_deep_copy(json_object_get(definition, "file"));
+        rubric.is_strict = course->is_strict;
         snprintf(rubric.zone, sizeof(rubric.zone), "%s",
                  member_text(definition, "zone"));
         is_read = file && rubric_add_json(&rubric, path, NULL, file);
@@ -152,6 +153,7 @@ void revision_apply(json_t *kept, const struct options *options,
                                ? revision_definition(&course, lab)
                                : NULL;
 
+    course.is_strict = now->is_strict;
     if (present && !json_equal(present, options->term.definition)) {
         json_auto_t *before =
             expansion_of(options->term.definition, &course, lab);

@@ -6,6 +6,7 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "tester/util/advice.h"
 #include "tester/util/files.h"
 #include "tester/util/text.h"
 
@@ -22,6 +23,14 @@ static const char wrong_abbreviation[] =
 static const char bare_abbreviation[] =
     "must come with its zone as an offset such as -05:00, because an "
     "abbreviation counts only within a named zone such as America/New_York";
+
+/* Valid until the next call. */
+static const char *flaw_with_advice(const char *flaw, enum advice what)
+{
+    static thread_local char text[256];
+    snprintf(text, sizeof(text), "%s %s", flaw, advice_on(what));
+    return text;
+}
 
 /* Newer Unicode locales put a narrow no-break space before AM and PM. */
 static const char *after_blanks(const char *at)
@@ -70,9 +79,7 @@ static const char *read_ordered_date(const char *at, const char *order,
     /* With two digits for each, even the place of the year is in doubt. */
     if (!order &&
         (year < 100 || (first <= 12 && second <= 12 && first != second))) {
-        *flaw = "does not say whether the day or the month comes first; add "
-                "--dates dmy or --dates mdy, or \"dates\": \"dmy\" or \"mdy\" "
-                "in course.json";
+        *flaw = flaw_with_advice("does not say whether the day or the month comes first; add", ADVICE_DATES);
         return NULL;
     }
     bool day_first = order ? order[0] == 'd' : first > 12;
@@ -275,9 +282,7 @@ const char *timestamp_parse(const char *text, struct time_hints hints,
     }
     if (!hints.zone || read_offset(hints.zone, &offset)) {
         return *at ? bare_abbreviation
-                   : "must come with its zone, as in -05:00; or name the zone, "
-                     "as in --zone America/New_York, or \"zone\" in "
-                     "course.json";
+                   : flaw_with_advice("must come with its zone, as in -05:00; or name the zone, as in", ADVICE_ZONE);
     }
     return in_named_zone(clock, hints.zone, at, when);
 }

@@ -97,6 +97,8 @@ static const struct member of_deadline[] = {
     {"imported", TEXT, .shape = LIST},
     {"batch_tables", FLAG, .shape = BY_NAME},
     {"is_pinned", .type = FLAG},
+    {"is_strict", .type = FLAG},
+    {"filled_column", .type = TEXT},
     {"carries_days", .type = FLAG},
     {.name = NULL},
 };

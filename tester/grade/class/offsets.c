@@ -27,11 +27,12 @@ static void collect(json_t *value, json_t *deadlines)
     }
 }
 
+/* A term may have moved a deadline to the end of its minute. */
 static bool is_graded(const struct rubric *rubric, time_t deadline)
 {
     bool is = false;
     for (size_t i = 0; i < rubric->count; i++) {
-        is |= rubric->items[i].deadline == deadline;
+        is |= rubric->items[i].deadline / 60 == deadline / 60;
     }
     return is;
 }

@@ -111,12 +111,12 @@ static struct hash inputs_of(const struct regrading *task, const char *folder)
     char *report = text_of("%s/" GRADE_REPORT, folder);
     char *feedback = text_of("%s/" GRADE_FEEDBACK_JSON, folder);
     json_auto_t *inputs = json_pack(
-        "[s, s, s, s, s, s, s, i, O]", hash_file_or_empty(report).text,
+        "[s, s, s, s, s, s, s, i, b, O]", hash_file_or_empty(report).text,
         hash_file_or_empty(feedback).text,
         member_text(task->student->facts, "content"), terms->hash.hex,
         terms->build, candidate_compiler_for(false).name,
         candidate_compiler_for(true).name, (int)task->reruns,
-        task->student->standing);
+        terms->rubric.refuses_without_raft, task->student->standing);
     free(feedback);
     free(report);
 

@@ -137,7 +137,7 @@ static bool read_amounts(const struct reading *r, struct grant *grant)
 {
     time_t until = 0, extra, days;
     char *cell = reading_cell(r, table_column(&r->table, "until"));
-    bool ok = (cell_is_blank(cell) || reading_time(r, cell, &until)) &&
+    bool ok = (cell_is_blank(cell) || reading_deadline(r, cell, &until)) &&
               reading_days(r, HEADINGS_OF_DAYS, false, &extra) &&
               reading_days(r, HEADINGS_OF_LATE_DAYS, true, &days);
     free(cell);

@@ -169,6 +169,7 @@ bool due_terms_open(struct due_terms *own, const struct term *term,
     options.grade.expand = true; /* the lab's warnings are printed only once */
     options.term.deadline = due->name;
     options.term.is_converted = due_is_converted(due);
+    options.term.is_strict = due_is_strict(due);
     if (!selection_rubric(&options, &own->lab) ||
         !choose_tests(own, term, due, &options) ||
         !derive_seeds(own, term, due) ||

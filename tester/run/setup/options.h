@@ -153,6 +153,7 @@ struct options {
         const char *deadline;
         const struct due_tests *tests; /* NULL: all of the kept rubric */
         bool is_converted;             /* grade/term/conversion.h */
+        bool is_strict;                /* grade/term/strict.h */
         const uint64_t *first_seeds; /* as in struct rubric */
         /* The lab as the course defined it when the rubric was kept; see
          * grade/revision.h. NULL: that rubric applies as it is. */

@@ -348,6 +348,7 @@ static bool read_course(const struct options *options, struct rubric *rubric)
     const char *lab = course_open(&course, options->grade.course)
                           ? course_lab(&course, options->grade.lab)
                           : NULL;
+    course.is_strict = options->term.is_strict;
     bool read = lab && course_rubric(&course, lab, rubric);
     if (!read) {
         complain("%s", lab ? rubric->error : course.error);

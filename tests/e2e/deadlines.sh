@@ -132,7 +132,7 @@ hand_in 2C 2027-02-15T20:00Z b/bo.c
 term_gives 2C 40/0
 
 # Another lab has its own free days, or gets those that are left, but no extension.
-rm -r late/{uploads,record}/2[BC]
+rm -r late/{uploads,record,grades}/2[BC]
 jq '.parts = [{name: "0A", deadline: "2027-03-01T23:59:00Z", tests: [{test: "TestManyThreads0A", points: 10}]}]' \
     rubric.json >late/next.json
 echo '{"format": "raftlab-course/1", "secret": "known to the staff alone", "labs": {"raft": "raft.json", "0-warmup": "next.json"}}' >late/course.json

@@ -133,6 +133,7 @@ a_table_of_a_deadline_is_withdrawn_only_by_a_row_of_headings() {
     stops '2B/book.csv was graded'
     echo 'name,Lab 2B' >staff/uploads/2B/book.csv
     shows 0 '' term staff
+    expect 0 '^1$' grep -c . staff/grades/2B/gradebook.csv
 }
 
 reports_stay_signed() {
@@ -153,6 +154,11 @@ runs_that_cannot_be_repeated_are_not_replaced() {
 
     shows 0 '' term staff --rerun 2A
     books_have '40 30 59 0'
+}
+
+an_extension_that_ends_before_the_deadline_is_named() {
+    echo 'bob,2A,,2027-01-03 18:00,,,,illness' >>staff/decisions.csv
+    goes_on '40 30 59 0' 'decisions.csv:4: the time under "until" is not after the deadline of 2A'
 }
 
 # ---- What a person has written ----
@@ -230,6 +236,11 @@ END
 
     goes_on '40 30 59 0'
     holds 'the picture is there' test -s staff/record/2B/reports/bob/student/case-TestBasicAgree2B.html
+}
+
+no_file_is_named_unless_that_can_be_remembered() {
+    chmod a-w staff/record/scores.json
+    stops 'cannot write staff/record/scores.json'
 }
 
 a_preview_needs_no_right_to_write() {

@@ -64,7 +64,7 @@ same_totals() {
     holds "$1 has the totals of ${*:2}" diff <(totals "$1" | sed "$days") <(scores "${@:2}" | sed "$days")
 }
 
-sums() { find "$@" -type f -exec cksum {} + | sort; }
+sums() { find "$@" -type f ! -name .raftlab-lock -exec cksum {} + | sort; }
 seeds() { jq -c '[.tests[] | {name, seeds: [.runs[]?.seed]}]' "$1"; }
 decide() { printf '%s\n' "$@" >>staff/decisions.csv; }
 edit_batch() { jq "$2" "$1/.batch.json" >batch.new && mv batch.new "$1/.batch.json"; }
@@ -423,13 +423,13 @@ the_same_import_finishes_after_a_kill_or_a_full_disk() {
     local fault n
     build_failing
     for fault in KILL_AT FULL_AT; do
-        for ((n = 1; n < 400; n += 1 + n / 4)); do
+        for ((n = 1; n < 800; n += 1 + n / 4)); do
             sections
             LD_PRELOAD=$case_folder/failing.so env "$fault=$n" "$lab" term staff --import warmup north south 2B >"$out" 2>&1 && break
             shows 0 '' term staff --import warmup north south 2B
             same_totals 2B 2B
         done 2>/dev/null
-        holds "$fault has interrupted some imports, and not the last" test $n -gt 2 -a $n -lt 400
+        holds "$fault has interrupted some imports, and not the last" test $n -gt 2 -a $n -lt 800
     done
 
     # An import writes the decisions first, and then the record.

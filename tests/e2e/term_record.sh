@@ -75,7 +75,7 @@ sheet_says() {
 print(*(row["Grade"] for row in csv.DictReader(open(sys.argv[1]))))' "staff/grades/$1/gradebook.csv"
 }
 
-listing() { find staff -type f -exec cksum {} + | sort; }
+listing() { find staff -type f ! -name .raftlab-lock -exec cksum {} + | sort; }
 
 # ---- People ----
 
@@ -424,7 +424,8 @@ new_code_never_gets_the_time_of_the_old() {
 
     shows 0 '^confirmed' appeal first.json --course staff
     has '^score: 30 there, 30 here'
-    sheet 2A && upload 1 'Ada Ash' ada 02-01
+    sheet 2A && upload 1 'Ada Ash' ada 02-01 && put 2A/times.csv name,submitted
+    shows 2 'older code has come back' term staff && confirm 2A
     grades 30/3
 }
 
@@ -635,9 +636,8 @@ the_same_command_finishes_after_a_kill_or_a_full_disk() {
 }
 
 a_second_command_waits_for_the_first() {
-    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-06
-    exec {held}<staff && flock "$held"
+    exec {held}<>staff/.raftlab-lock && flock "$held"
     "$lab" term staff >waiting 2>&1 {held}<&- &
     eventually grep -q 'waiting for another raftlab' waiting
     decide 'Ada Ash,2A,5'

@@ -159,7 +159,7 @@ def begin(course, state):
 
 def flaw_of(run, place, accident, expected):
     lines = run.stdout.splitlines()
-    if not any(line.startswith(("import ", "there is nothing new")) for line in lines):
+    if not any(line.startswith(("import ", "upload ", "there is nothing new")) for line in lines):
         is_stop = run.returncode == 2 and any(line.startswith("raftlab: ") for line in lines)
         return None if is_stop else "it neither ends nor stops"
 

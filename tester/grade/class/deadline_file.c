@@ -90,6 +90,7 @@ static const struct member of_deadline[] = {
     {"book", OBJECT, ONE, of_book},
     {"remarks", OBJECT, LIST, of_remark},
     {"inputs", .type = TEXT},
+    {"revision", .type = COUNT},
     {"first_seeds", TEXT, .shape = LIST},
     {"grader", TEXT, .shape = BY_NAME},
     {"definition", .type = OBJECT},

@@ -2,11 +2,15 @@
  * Layer: tester/grade/term. See announce.h. */
 #include "tester/grade/term/announce.h"
 
+#include <errno.h>
+#include <string.h>
+
 #include "base/owned.h"
 #include "tester/grade/class/out_folder.h"
 #include "tester/grade/term/publish.h"
 #include "tester/util/files.h"
 #include "tester/util/hash.h"
+#include "tester/util/new_file.h"
 #include "tester/util/text.h"
 
 #define SCORES_FORMAT "raftlab-scores/2"
@@ -79,8 +83,17 @@ static bool keep_results(const struct term *term, bool names_files)
            file_format(term->record, TERM_SCORES, text_write_json, scores);
 }
 
+/* No file is named unless the term can remember that. */
 bool announce(const struct term *term)
 {
+    OWNED char *path = text_of("%s/" TERM_SCORES, term->record);
+    struct new_file trial;
+    if (new_file_open(&trial, path) != LAB_OK) {
+        complain("cannot write %s: %s", path, strerror(errno));
+        return false;
+    }
+
+    new_file_drop(&trial);
     return keep_results(term, true);
 }
 

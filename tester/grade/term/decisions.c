@@ -192,6 +192,15 @@ static bool read_grant(struct reading *r, const struct scope *scope)
         return false;
     }
 
+    time_t until = grant.extension.until;
+    if (until != 0 && until <= r->tables->deadline && grant.only &&
+        !due_is_converted(due)) {
+        remark(REMARK_INPUT, NULL,
+               "%s:%d: the time under \"until\" is not after the deadline of "
+               "%s, so it extends nothing; correct it, or remove it",
+               COURSE_DECISIONS, table_line(&r->table, r->row), due->name);
+    }
+
     if (scope->part && json_object_size(scope->tests) == 0) {
         const struct due *part = term_part(term, due->lab, scope->part);
         const struct due *owner = owner_of_part(term, part);

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # group: tools
+# guards: grades
 # sanitized: yes
 # covers: tester/grade/term tester/cli/cmd_term.c tester/grade/class tester/grade/inventory.*
 # covers: tester/grade/earlier.* tester/grade/case_picture.* tests/support/term_accidents.py tests/support/small_term.sh
@@ -133,7 +134,7 @@ a_table_of_a_deadline_is_withdrawn_only_by_a_row_of_headings() {
     stops '2B/book.csv was graded'
     echo 'name,Lab 2B' >staff/uploads/2B/book.csv
     shows 0 '' term staff
-    expect 0 '^1$' grep -c . staff/grades/2B/gradebook.csv
+    holds 'there is nothing to import' test ! -e staff/grades/2B/gradebook.csv
 }
 
 reports_stay_signed() {
@@ -159,6 +160,14 @@ runs_that_cannot_be_repeated_are_not_replaced() {
 an_extension_that_ends_before_the_deadline_is_named() {
     echo 'bob,2A,,2027-01-03 18:00,,,,illness' >>staff/decisions.csv
     goes_on '40 30 59 0' 'decisions.csv:4: the time under "until" is not after the deadline of 2A'
+}
+
+the_runs_from_before_a_rerun_do_not_come_back() {
+    local earlier=staff/record/2A/earlier/ada/1
+    as_after_an_upgrade
+    mkdir "${earlier%/*}" && mv staff/record/2A/reports/ada $earlier && rm $earlier/.files
+    jq '.build = "an even older one"' $earlier/report.json >edited && mv edited $earlier/report.json
+    stops '2A/reports/ada is missing or damaged'
 }
 
 # ---- What a person has written ----
@@ -197,7 +206,7 @@ damaged_files_of_the_record_are_written_again() {
 
     holds 'the program is whole' cmp staff/record/programs/*/raftlab "$scratch"/whole/record/programs/*/raftlab
     holds 'and so is the feedback' cmp {"$scratch/whole",staff}/grades/2B/reports/ada/student/feedback.txt
-    holds 'and the picture' grep -q '</html>' staff/grades/2B/reports/bob/student/case-*.html
+    holds 'and the picture' grep -q '</script>' staff/grades/2B/reports/bob/student/case-*.html
 }
 
 litter_changes_nothing() {

@@ -116,10 +116,10 @@ a_deadline_without_seconds_includes_its_last_minute() {
 
     printf '%s\n' 'c,2A,,2027-02-02 23:59,,,,ill' 'b,2A,1,,,,,ill' >>staff/decisions.csv
     grades 2A '20 20 20 16'
-    sed -i 's/23:59,/23:59:00,/' staff/decisions.csv
-    grades 2A '20 20 18 16'
+    sed -i 's/23:59,/23:59:00,/' staff/decisions.csv # as a spreadsheet may save it
+    grades 2A '20 20 20 16'
     settle '.labs.raft.parts["2A"].deadline += ":00"'
-    grades 2A '18 20 18 16'
+    grades 2A '18 20 20 16'
 }
 
 the_last_minute_outlasts_an_upgrade() {

@@ -126,10 +126,10 @@ def scores(course):
 
 
 def handed_out(course):
-    """What the staff pass on. Reports differ after a new key."""
+    """What the staff pass on, without the names of pictures, which another build cannot draw again."""
     patterns = ["2?/gradebook.csv", "term.csv", "2?/reports/???/student/feedback.txt"]
     return {
-        str(path.relative_to(course)): path.read_bytes()
+        str(path.relative_to(course)): [line for line in path.read_text().splitlines() if "case-" not in line]
         for pattern in patterns
         for path in course.glob(f"grades/{pattern}")
     }

@@ -359,7 +359,7 @@ static bool has_hash_of(const json_t *report, const void *upload)
 }
 
 /* Another program might score the same upload differently. */
-static bool has_lost_runs(const struct regrading *task)
+static bool has_lost_runs(const struct regrading *task, const char *folder)
 {
     const struct student *student = task->student;
     const json_t *upload = json_object_get(
@@ -370,8 +370,18 @@ static bool has_lost_runs(const struct regrading *task)
         return false;
     }
 
-    return !earlier_find_report(task->terms->options.grade.out, student->name,
-                                has_hash_of, upload, NULL);
+    char *home = NULL;
+    const json_t *report =
+        earlier_find_report(task->terms->options.grade.out, student->name,
+                            has_hash_of, upload, &home);
+    if (!report || strcmp(home, folder) == 0) {
+        return !report;
+    }
+
+    /* An earlier report may be from before the deadline was run again. */
+    const json_t *grader = json_object_get(task->recorded, "grader");
+    return !member_is(report, "build", member_text(grader, "build")) &&
+           !member_is(report, "build", task->terms->build);
 }
 
 static json_t *lost_runs(const struct regrading *task, const char *folder)
@@ -395,6 +405,9 @@ static json_t *reuse_or_grade(const struct regrading *task, const char *folder,
     if (!task->is_preview && !earlier_bring_back(out, student->name)) {
         return NULL;
     }
+    if (has_lost_runs(task, folder)) {
+        return lost_runs(task, folder);
+    }
 
     bool is_damaged = is_of_term(task) && file_exists(folder, INVENTORY_FILE) &&
                       !inventory_matches(folder);
@@ -402,14 +415,10 @@ static json_t *reuse_or_grade(const struct regrading *task, const char *folder,
         is_damaged ? NULL : file_json(text_of("%s/report.json", folder));
     struct earlier_grade *earlier = &reuse->earlier;
     bool has_grade = json_object_get(reuse->old, "score") != NULL;
-    if (!find_final(task, folder, reuse)) {
-        if (has_lost_runs(task)) {
-            return lost_runs(task, folder);
-        }
-        if (student->path[0] == '\0' ||
-            (has_grade && !find_reuse(task, folder, reuse))) {
-            return NULL;
-        }
+    if (!find_final(task, folder, reuse) &&
+        (student->path[0] == '\0' ||
+         (has_grade && !find_reuse(task, folder, reuse)))) {
+        return NULL;
     }
 
     if (is_damaged) {

@@ -87,7 +87,7 @@ bool reading_deadline(const struct reading *r, const char *text, time_t *when)
         return false;
     }
 
-    *when = rubric_last_second(r->tables->rubric, text, *when);
+    *when += r->tables->rubric->is_strict && *when % 60 == 0 ? 59 : 0;
     return true;
 }
 

@@ -67,7 +67,8 @@ bool cell_is_blank(const char *cell);
 [[nodiscard]] bool reading_time(const struct reading *r, const char *text,
                                 time_t *when);
 
-/* The same for the end of an extension: see rubric_last_second(). */
+/* The same for the end of an extension. Under a strict rubric it includes its
+ * last minute, also if it ends in ":00", which a spreadsheet may have added. */
 [[nodiscard]] bool reading_deadline(const struct reading *r, const char *text,
                                     time_t *when);
 

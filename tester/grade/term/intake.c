@@ -7,6 +7,8 @@
 #include "base/owned.h"
 #include "tester/grade/class/batch.h"
 #include "tester/grade/class/deadline.h"
+#include "tester/grade/class/given_table.h"
+#include "tester/grade/class/matching.h"
 #include "tester/grade/class/upload_tree.h"
 #include "tester/grade/remarks.h"
 #include "tester/grade/revision.h"
@@ -158,6 +160,25 @@ static bool keep_files(const struct term *term, const struct due *due,
 
 /* ---- The deadline ---------------------------------------------------------*/
 
+/* Its headings alone withdraw a table of a deadline that has been graded. The
+ * path then becomes NULL. */
+static bool drop_if_withdrawn(char **path, const struct due *due,
+                              const struct options *options)
+{
+    if (!*path || !due->recorded) {
+        return true;
+    }
+
+    struct table table;
+    bool is_read = given_table_read(&table, options, *path, HEADINGS_OF_PEOPLE);
+    if (is_read && table.headings && table.count == table.first) {
+        free(*path);
+        *path = NULL;
+    }
+    table_free(&table);
+    return is_read;
+}
+
 static bool read_tables(const struct uploads *uploads, struct records *records,
                         struct terms *terms)
 {
@@ -222,6 +243,10 @@ static bool take_in(const struct term *term, const struct due *due)
     if (ok && !deadline &&
         batch_is_of_lab(&own.terms, &records.roster, due->uploads) &&
         supply_has_tables(due, &uploads) &&
+        drop_if_withdrawn(&uploads.tables[TABLE_BOOK], due,
+                          &own.terms.options) &&
+        drop_if_withdrawn(&uploads.tables[TABLE_TEAMS], due,
+                          &own.terms.options) &&
         read_tables(&uploads, &records, &own.terms) &&
         strict_check_downloads(term, due, &records.roster) &&
         strict_check_column(due, &records, &own.terms.options)) {

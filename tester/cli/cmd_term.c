@@ -339,6 +339,7 @@ static int cmd_term(const struct options *given)
     }
     if (!options.grade.check) {
         sharing_hide_secrets(options.grade.course);
+        sharing_open_to_group(options.grade.course);
     }
 
     char *scratch = make_scratch(&options);

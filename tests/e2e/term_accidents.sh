@@ -70,13 +70,14 @@ a_course_that_never_had_decisions_needs_no_file_of_them() {
 
 a_copy_of_the_decisions_may_have_other_rows() {
     local name
-    for name in decisions.xlsx Decisions.csv 'decisions (conflicted copy).csv' 'Copy of decisions.csv' decisions.csv.orig; do
+    for name in decisions.xlsx Decisions.csv 'decisions (conflicted copy).csv' 'Copy of decisions.csv' decisions.csv.orig fixes.csv; do
         cp staff/decisions.csv "staff/$name"
         stops 'would not be read. Make sure that staff/decisions.csv has every row'
         rm "staff/$name"
     done
 
     touch staff/{decisions.csv~,'.~lock.decisions.csv#','~$decisions.csv',decisions.md}
+    printf 'name,points,reason\nada,-1,missed the deadline\n' >staff/corrections.csv
     goes_on '40 30 59 0' 'nothing new to import'
 }
 
@@ -109,7 +110,7 @@ an_older_record_does_not_undo_a_resubmission() {
 older_code_needs_its_tag() {
     cp "$scratch"/first/uploads/2A/* staff/uploads/2A
     stops 'older code has come back'
-    grep ' for [0-9a-f]*$' message | xargs >>staff/uploads/2A/times.csv
+    sed -n 's/^    //p' message >>staff/uploads/2A/times.csv
     goes_on '40 0 59 0' 'the score of bob has changed from 30 to 0'
 
     # A backup brings the confirmation back too.
@@ -202,7 +203,7 @@ a_regrade_sets_nothing_aside() {
 damaged_files_of_the_record_are_written_again() {
     truncate -s 1000 staff/record/programs/*/raftlab staff/record/2B/reports/bob/student/case-*.html
     : >staff/record/2B/reports/ada/student/feedback.txt
-    goes_on '40 30 59 0' 'bob is graded again: its report has changed'
+    goes_on '40 30 59 0' 'bob is graded again: its report was edited, damaged or merged'
 
     holds 'the program is whole' cmp staff/record/programs/*/raftlab "$scratch"/whole/record/programs/*/raftlab
     holds 'and so is the feedback' cmp {"$scratch/whole",staff}/grades/2B/reports/ada/student/feedback.txt

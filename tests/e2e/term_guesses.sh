@@ -53,7 +53,7 @@ grades() {
     fact "$1 has the scores $2" "$([ "$(scores "$1")" = "$2" ]; echo $?)" "It has $(scores "$1")."
 }
 
-listing() { find staff -type f -exec cksum {} + | sort; }
+listing() { find staff -type f ! -name .raftlab-lock -exec cksum {} + | sort; }
 
 # stops <regular expression>: the command gives one message, and writes nothing.
 stops() {
@@ -206,8 +206,16 @@ a_download_must_not_repeat_an_earlier_one() {
     stops '^    dogwooddi_106,on time for [0-9a-f]{8}$'
     cp rows staff/uploads/2B/times.csv
     grades 2B '30 30'
-    rm staff/uploads/2B/times.csv
+    put 2B/times.csv name,submitted
     grades 2B '30 30'
+}
+
+a_later_download_may_land_in_an_earlier_folder() {
+    due && hand_in 2A/cy.c && put 2A/times.csv name,submitted 'cy,on time'
+    hand_in 2B/cy.c 'int more;' && put 2B/times.csv name,submitted 'cy,2027-02-15 10:00'
+    grades 2A 20
+    cp staff/uploads/2B/* staff/uploads/2A
+    stops '2A holds only uploads that were handed in for 2B'
 }
 
 one_section_may_be_the_repeated_download() {
@@ -320,7 +328,7 @@ messages_advise_the_settings_of_the_course() {
     stops 'as in "zone": "America/New_York" in course.json$'
     echo short >staff/seal.key
     stops 'seal.key'
-    settle '.labs.raft = "course.json"' && mv staff/uploads/{2A,raft}
+    rm staff/seal.key && settle '.labs.raft = "course.json"' && mv staff/uploads/{2A,raft}
     stops 'this is a course'
     cd staff && rejects 'the current folder is one' term staff
 }

@@ -88,6 +88,13 @@ two_accounts_of_a_group_take_turns() {
         has_no 'cannot|warning'
         books_have "$score 30 59 0"
     done
+
+    # The first restores a folder under the usual umask, and the second can still go on.
+    mv staff/record/2A backup
+    setpriv --reuid=60001 --regid=60001 --groups=60000 cp -r backup staff/record/2A
+    XDG_STATE_HOME=/nonexistent expect 0 'nothing new' as 60001 term staff
+    echo 'ada,2A,,,1,,,one more' >>staff/decisions.csv
+    XDG_STATE_HOME=/nonexistent expect 0 'from 44 to 45' as 60002 term staff
 }
 
 # ---- A network drive ----

@@ -422,8 +422,8 @@ static json_t *reuse_or_grade(const struct regrading *task, const char *folder,
     }
 
     if (is_damaged) {
-        reuse->again = text_of("its report has changed since raftlab wrote it, "
-                               "and goes to %s/earlier",
+        reuse->again = text_of("its report was edited, damaged or merged by "
+                               "git, and goes to %s/earlier",
                                out);
     } else if (reuse->stands && has_feedback(reuse->old, folder)) {
         return keep_summary(task, folder,

@@ -28,6 +28,37 @@ void sharing_set_umask(const char *course)
     umask((umask(0) & ~(mode_of(course) & S_IRWXG)) | S_IRWXO);
 }
 
+/* The group gains nothing that it could not read before. */
+static void share_below(const char *path, gid_t group)
+{
+    struct listing folder = listing_of(lab_xstrdup(path));
+    for (int i = 0; i < folder.count; i++) {
+        OWNED char *entry = text_of("%s/%s", path, folder.entries[i]->d_name);
+        struct stat about;
+        if (lstat(entry, &about) != 0 || S_ISLNK(about.st_mode)) {
+            continue;
+        }
+
+        mode_t rights = about.st_mode & (S_IWUSR | S_IRGRP | S_IWGRP);
+        if (about.st_gid == group && rights == (S_IWUSR | S_IRGRP)) {
+            chmod(entry,
+                  (about.st_mode & ALLPERMS) | S_IWGRP); /* if it is ours */
+        }
+        if (S_ISDIR(about.st_mode)) {
+            share_below(entry, group);
+        }
+    }
+    listing_free(&folder);
+}
+
+void sharing_open_to_group(const char *course)
+{
+    struct stat about;
+    if (stat(course, &about) == 0 && (about.st_mode & S_IWGRP)) {
+        share_below(course, about.st_gid);
+    }
+}
+
 /* NFS and SMB pass on no lock of a folder, and NFS grants an exclusive one only
  * on a file that is open for writing (flock(2)). */
 bool sharing_lock(const char *course, bool is_preview)

@@ -7,6 +7,11 @@
  * course's folder gives it, and give others none. */
 void sharing_set_umask(const char *course);
 
+/* If the group may change the course's folder, let it also change the files
+ * that it can read there. The usual umask denies it those that the staff add.
+ */
+void sharing_open_to_group(const char *course);
+
 /* Wait until no other command changes the course, and keep them waiting until
  * this process ends. A preview writes nothing, and lets other previews run.
  * False: a line says why the course cannot be changed. */

@@ -134,10 +134,10 @@ static char *rows_to_confirm(const struct roster *roster, const char *download,
     return rows;
 }
 
-static bool differs_from(const struct term *term, const struct due *earlier,
+static bool differs_from(const struct term *term, const struct due *other,
                          const struct due *due, const struct roster *roster)
 {
-    json_auto_t *news = term_take_over(term, earlier, STEP_INTAKE);
+    json_auto_t *news = term_take_over(term, other, STEP_INTAKE);
     json_auto_t *seen = json_object();
     for (size_t i = 0; i < roster->student_count; i++) {
         const char *download =
@@ -148,14 +148,14 @@ static bool differs_from(const struct term *term, const struct due *earlier,
         json_object_set_new(seen, download, json_true());
 
         OWNED char *rows =
-            rows_to_confirm(roster, download, news ? news : earlier->recorded);
+            rows_to_confirm(roster, download, news ? news : other->recorded);
         if (rows) {
-            complain(
-                "%s holds only uploads that were handed in for %s. If it "
-                "is the wrong download, replace it with that of %s. If "
-                "the same code should count for both, write these rows, "
-                "with the times that count for %s, into %s/" COURSE_TIMES ":",
-                download, earlier->name, due->name, due->name, due->uploads);
+            complain("%s holds only uploads that were handed in for %s. If it "
+                     "is the wrong download, replace it with that of %s. If "
+                     "the same code should count for both, write these rows, "
+                     "with the times that count for %s, into %s/" COURSE_TIMES
+                     ":",
+                     download, other->name, due->name, due->name, due->uploads);
             fprintf(stderr, "    name,submitted\n%s", rows);
             return false;
         }
@@ -167,10 +167,11 @@ bool strict_check_downloads(const struct term *term, const struct due *due,
                             const struct roster *roster)
 {
     bool ok = true;
-    for (const struct due *earlier = term->dues;
-         ok && due_is_strict(due) && earlier < due; earlier++) {
-        ok = earlier->lab != due->lab ||
-             differs_from(term, earlier, due, roster);
+    for (const struct due *other = term->dues;
+         ok && due_is_strict(due) && other < term->dues + term->count;
+         other++) {
+        ok = other == due || other->lab != due->lab ||
+             differs_from(term, other, due, roster);
     }
     return ok;
 }

@@ -33,8 +33,8 @@ bool strict_needs_raft(const struct term *term, const struct due *due,
                                        const struct options *options);
 
 /* Call it after the times are read, and the lab's earlier deadlines are taken
- * in. False: one of them has all the uploads of a download, and the staff have
- * not confirmed that. */
+ * in. False: another of its deadlines has had all the uploads of a download,
+ * and the staff have not confirmed that. */
 [[nodiscard]] bool strict_check_downloads(const struct term *term,
                                           const struct due *due,
                                           const struct roster *roster);

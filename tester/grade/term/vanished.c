@@ -3,10 +3,11 @@
 #include "tester/grade/term/vanished.h"
 
 #include <fnmatch.h>
-#include <strings.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include "base/owned.h"
+#include "base/text_file.h"
 #include "tester/grade/grade_folder.h"
 #include "tester/grade/inventory.h"
 #include "tester/grade/term/decisions.h"
@@ -48,12 +49,32 @@ static bool keeps_decisions(const struct term *term)
     return false;
 }
 
-/* An editor's backup ends in a tilde, and has nothing newer. */
-static bool is_named_like_decisions(const char *entry)
+static bool has_headings_of_decisions(const char *path)
 {
-    return !entry_is_litter(entry) && !text_ends_with(entry, "~") &&
-           fnmatch("*decisions*.@(csv|tsv|txt|xls|ods|numbers)*", entry,
-                   FNM_EXTMATCH | FNM_CASEFOLD) == 0;
+    struct bytes raw;
+    if (!file_read(path, 1 << 24, &raw)) {
+        return false;
+    }
+
+    OWNED char *text = text_decode(raw, NULL);
+    bytes_free(&raw);
+    text[strcspn(text, "\r\n")] = '\0';
+    return strcasestr(text, "deadline") && strcasestr(text, "reason");
+}
+
+/* An editor's backup ends in a tilde, and has nothing newer. */
+static bool looks_like_decisions(const char *path)
+{
+    const char *entry = text_base_name(path);
+    int flags = FNM_EXTMATCH | FNM_CASEFOLD;
+    if (entry_is_litter(entry) || text_ends_with(entry, "~")) {
+        return false;
+    }
+
+    return fnmatch("*decisions*.@(csv|tsv|txt|xls|ods|numbers)*", entry,
+                   flags) == 0 ||
+           (fnmatch("*.csv", entry, flags) == 0 &&
+            has_headings_of_decisions(path));
 }
 
 static bool has_no_copy_of_decisions(const struct term *term)
@@ -62,9 +83,9 @@ static bool has_no_copy_of_decisions(const struct term *term)
     OWNED char *own = text_of("%s/" COURSE_DECISIONS, folder.path);
     bool ok = true;
     for (int i = 0; ok && i < folder.count; i++) {
-        const char *entry = folder.entries[i]->d_name;
-        OWNED char *path = text_of("%s/%s", folder.path, entry);
-        ok = !is_named_like_decisions(entry) || file_is_same(path, own);
+        OWNED char *path =
+            text_of("%s/%s", folder.path, folder.entries[i]->d_name);
+        ok = file_is_same(path, own) || !looks_like_decisions(path);
         if (!ok) {
             complain("%s would not be read. Make sure that %s has every row "
                      "that should count, and then move the other file out of "

@@ -76,7 +76,7 @@ a_copy_of_the_decisions_may_have_other_rows() {
         rm "staff/$name"
     done
 
-    touch staff/{decisions.csv~,'.~lock.decisions.csv#','~$decisions.csv',decisions.md}
+    touch staff/{decisions.csv~,'.~lock.decisions.csv#',"~\$decisions.csv",decisions.md}
     printf 'name,points,reason\nada,-1,missed the deadline\n' >staff/corrections.csv
     goes_on '40 30 59 0' 'nothing new to import'
 }

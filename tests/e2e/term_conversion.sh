@@ -45,6 +45,20 @@ drawn_terms_keep_their_published_totals() {
     counted terms $count 20
 }
 
+# The sample has only some of the files. Those of the reports were hard links.
+the_grades_of_the_release_are_replaced_unless_they_were_edited() {
+    local deadline
+    recorded && mv grades staff
+    for deadline in 2A 2B; do
+        rm -r staff/grades/$deadline/reports && cp -lR staff/record/$deadline/reports staff/grades/$deadline
+    done
+    echo cy,50 >>staff/grades/2B/gradebook.csv
+    shows 0 '^2B is converted' term staff
+
+    expect 0 '^staff/set-aside/1/grades/2B/gradebook.csv$' sh -c 'find staff/set-aside -type f | xargs'
+    expect 0 '^0$' sh -c 'find staff/grades -type f -links +1 | wc -l'
+}
+
 the_conversion_leaves_what_the_release_reads() {
     local before
     recorded

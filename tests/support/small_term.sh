@@ -23,8 +23,9 @@ hand_in() {
 
 # books_have <Ada's and Bob's scores at 2A, and then at 2B> [course]
 books_have() {
-    expect 0 "^$1\$" sh -c 'tail -qn +2 "$0"/grades/2?/gradebook.csv | cut -d , -f 2 | tr -d "\r" | xargs' "${2:-staff}"
+    expect 0 "^$1\$" scores_in_books "${2:-staff}"
 }
+scores_in_books() { tail -qn +2 "$1"/grades/2?/gradebook.csv | cut -d , -f 2 | tr -d '\r' | xargs; }
 
 make_small_term() (
     cd "$scratch" && "$lab" new --course staff || return

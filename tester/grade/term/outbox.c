@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/owned.h"
@@ -68,14 +69,14 @@ static bool keep_strangers(const struct filling *f, const json_t *stamp)
     return true;
 }
 
-/* A draft may have links into the record, and so may a folder of 0.10. */
+/* A folder of 0.10 has hard links into the record. */
 static bool is_in_place(const struct filling *f, const char *name)
 {
-    OWNED char *from = text_of("%s/%s", f->draft, name);
-    OWNED char *to = text_of("%s/%s", f->folder, name);
+    struct stat about;
+    OWNED char *path = text_of("%s/%s", f->folder, name);
     return json_equal(json_object_get(f->present, name),
                       json_object_get(f->coming, name)) &&
-           !file_is_same(from, to);
+           stat(path, &about) == 0 && about.st_nlink == 1;
 }
 
 /* All old files go first, so that a failure leaves no mixture. */

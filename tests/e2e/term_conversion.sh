@@ -51,6 +51,7 @@ the_grades_of_the_release_are_replaced_unless_they_were_edited() {
     recorded && mv grades staff
     for deadline in 2A 2B; do
         rm -r staff/grades/$deadline/reports && cp -lR staff/record/$deadline/reports staff/grades/$deadline
+        rm staff/grades/$deadline/reports/*/.summary.json
     done
     echo cy,50 >>staff/grades/2B/gradebook.csv
     shows 0 '^2B is converted' term staff

@@ -58,7 +58,8 @@ term() {
     unzip -q "$name/autograder/gradescope.zip" -d "$name/platform"
     expect 0 '^total +10 of +10 ' "$name/platform/raftlab/raftlab" grade --impl "$zip" \
         --rubric "$name/platform/raftlab/rubrics/$name.json" --seal "$name/platform/seal.key" --out "$name/preview"
-    shows 0 '^confirmed' appeal "$name/preview/report.json" --impl "$zip" "${course[@]}"
+    expect 0 '^confirmed' "$name/platform/raftlab/raftlab" appeal "$name/preview/report.json" --impl "$zip" \
+        --rubric "$name/platform/raftlab/rubrics/$name.json" --seal staff/seal.key
     local platform=("$name/platform/raftlab/raftlab" grade --rubric "$name/platform/raftlab/rubrics/$name.json" --out "$name/preview")
     local mistaken="^note: found code for the lab $other, but none for the lab $name\$"
     expect 1 "^note: $name.c is an unchanged skeleton" "${platform[@]}" --impl "$name/class/idle"

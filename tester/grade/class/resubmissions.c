@@ -338,7 +338,14 @@ static void add_confirmation(char **rows, const struct student *student,
     add_row(rows, student->name, cell, student->facts);
 }
 
-static void print_rows(const char *rows)
+void resubmissions_add_row(char **rows, const struct student *student)
+{
+    add_confirmation(
+        rows, student,
+        MAX(STANDING_ON_TIME, resubmissions_latest_time(student->standing)));
+}
+
+void resubmissions_print_rows(const char *rows)
 {
     fprintf(stderr, "    name,submitted\n%s", rows);
 }
@@ -356,14 +363,11 @@ bool resubmissions_have_times(const struct resubmissions *found,
         }
 
         if (is_older_code(found, student)) {
-            add_confirmation(&older, student,
-                             MAX(STANDING_ON_TIME,
-                                 resubmissions_latest_time(student->standing)));
+            resubmissions_add_row(&older, student);
         } else if (lacks_own_time(found, student, &old)) {
             add_confirmation(&changed, student, old);
         } else if (belies_mark(found, student)) {
-            add_confirmation(&marked, student,
-                             resubmissions_latest_time(student->standing));
+            resubmissions_add_row(&marked, student);
         }
     }
 
@@ -372,7 +376,7 @@ bool resubmissions_have_times(const struct resubmissions *found,
                  "download or backup has replaced the newer one, put the newer "
                  "one back. To grade the older code, add these rows to %s:",
                  table);
-        print_rows(older);
+        resubmissions_print_rows(older);
     } else if (changed) {
         complain("the download has other code than was graded for the students "
                  "below, and nothing gives it a later time. If it is the wrong "
@@ -380,13 +384,13 @@ bool resubmissions_have_times(const struct resubmissions *found,
                  "the new code in %s, or let it keep the old time with these "
                  "rows there:",
                  table);
-        print_rows(changed);
+        resubmissions_print_rows(changed);
     } else if (marked) {
         complain("Canvas marks the uploads below as late, but their times are "
                  "not after the deadline. Give their real times in %s, or "
                  "confirm the present ones with these rows there:",
                  table);
-        print_rows(marked);
+        resubmissions_print_rows(marked);
     }
     return !older && !changed && !marked;
 }
@@ -429,7 +433,7 @@ bool resubmissions_lose_nothing(const struct resubmissions *found,
                  "course without record/ and grades/. To take their scores "
                  "away, write these rows into %s:",
                  table);
-        print_rows(rows);
+        resubmissions_print_rows(rows);
     }
     return !rows;
 }

@@ -50,6 +50,11 @@ void resubmissions_keep_times(const struct resubmissions *found);
 [[nodiscard]] bool resubmissions_lose_nothing(const struct resubmissions *found,
                                               const char *table);
 
+/* Add the row of times.csv that confirms a submission at its present time to a
+ * text on the heap, or to NULL. Print such rows below a message. */
+void resubmissions_add_row(char **rows, const struct student *student);
+void resubmissions_print_rows(const char *rows);
+
 /* The list "replaced" of the new deadline, which the caller owns. */
 json_t *resubmissions_replaced(const struct resubmissions *found);
 

@@ -2,12 +2,9 @@
  * Layer: tester/grade/term. See strict.h. */
 #include "tester/grade/term/strict.h"
 
-#include <string.h>
-
 #include "base/owned.h"
 #include "tester/grade/class/resubmissions.h"
 #include "tester/grade/revision.h"
-#include "tester/grade/standing.h"
 #include "tester/grade/term/intake.h"
 #include "tester/grade/term/uploads.h"
 #include "tester/util/text.h"
@@ -123,12 +120,7 @@ static char *rows_to_confirm(const struct roster *roster, const char *download,
 
         bool was_graded = json_object_get(student->facts, "same_as") != NULL;
         if (!was_graded && !student->is_confirmed) {
-            time_t when = resubmissions_latest_time(student->standing);
-            const char *quote = strpbrk(student->name, ",;") ? "\"" : "";
-            text_add(&rows, "    %s%s%s,%s" TAG_FOR "%s\n", quote,
-                     student->name, quote,
-                     when > STANDING_ON_TIME ? timestamp_text(when) : "on time",
-                     member_text(student->facts, "tag"));
+            resubmissions_add_row(&rows, student);
         }
     }
     return rows;
@@ -156,7 +148,7 @@ static bool differs_from(const struct term *term, const struct due *other,
                      "with the times that count for %s, into %s/" COURSE_TIMES
                      ":",
                      download, other->name, due->name, due->name, due->uploads);
-            fprintf(stderr, "    name,submitted\n%s", rows);
+            resubmissions_print_rows(rows);
             return false;
         }
     }

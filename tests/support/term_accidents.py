@@ -24,6 +24,7 @@ from pathlib import Path
 
 WRITING = b"\nA person wrote this.\n"
 WORK = Path("drawn")
+CLOSING_LINES = ("import ", "enter the scores of ", "upload ", "there is nothing new")
 
 
 def remove(path):
@@ -159,7 +160,7 @@ def begin(course, state):
 
 def flaw_of(run, place, accident, expected):
     lines = run.stdout.splitlines()
-    if not any(line.startswith(("import ", "upload ", "there is nothing new")) for line in lines):
+    if not any(line.startswith(CLOSING_LINES) for line in lines):
         is_stop = run.returncode == 2 and any(line.startswith("raftlab: ") for line in lines)
         return None if is_stop else "it neither ends nor stops"
 

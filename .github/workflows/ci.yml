@@ -4,22 +4,25 @@ on:
   push:
   pull_request:
   schedule:
-    - cron: '0 3 * * 0' # adds the checks that take too long for every push
+    - cron: '0 3 * * 0' # more seeds, and some rows of make check-release
 
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {group: '', weekly: platforms-sid-check} # a plain .ci/run
-          - {group: smoke, weekly: check-all GROUP=smoke}
-          - {group: labs, weekly: check-all GROUP=labs}
-          - {group: platforms, weekly: check-all GROUP=platforms && make attacks determinism course-check}
-          - {group: tools, weekly: check-all GROUP=tools}
-          - {group: sanitizers, weekly: check-all GROUP=sanitizers}
+        command: >-
+          ${{ fromJSON(github.event.schedule && '[
+            "make check-all EFFORT=2",
+            "make -k check-other_builds check-clang-hashes check-asan-tester check-asan-embed check-tsan-sim check-tsan-hosts",
+            "make -k check-class-asan check-shrink-asan check-hunt-asan check-term_record-asan",
+            "make -k check-arm64 check-arm64-switch check-handout_machines",
+            "make -k check-attacks check-whole-handout check-bare-autograder",
+            "make check-all-builds",
+            "make check-sid"
+          ]' || '[".ci/run"]') }}
     steps:
       - uses: actions/checkout@v7
         with:
@@ -35,5 +38,5 @@ jobs:
           docker run --rm --privileged --volume "$PWD:/raftlab"
           --env DEV=1 --env CI=true --workdir /raftlab --user root mambaorg/micromamba:debian12-slim
           sh -c 'apt-get update && apt-get install -y libc6-dev binutils && tools/toolchain.sh /usr/local
-          && printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig && .ci/run ${{ matrix.group }}
-          ${{ github.event.schedule && format('&& make -k {0}', matrix.weekly) || '' }}'
+          && printf "[safe]\ndirectory = /raftlab\n" >~/.gitconfig
+          && tools/deps.sh ccache && ${{ matrix.command }}'

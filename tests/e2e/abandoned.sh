@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# level: thorough
-# covers: tester/cluster/harness/stalled_body.* tester/suite/suite.c course/labs/kvraft/stages
-#
 # A run that ended before its test did has not passed: neither under long stalls
 # (docs/faults.md) nor in the check for races (docs/grading.md).
 set -u
@@ -17,10 +13,10 @@ holds "the service builds" "$lab" build "$scratch/kvraft.c" --lab kvraft -o "$sc
 service=(--impl "$scratch/3A.so")
 shows 1 '^0 passed, 9 failed' grade 3B --seeds 1 --seed 3 --report "$report" "${service[@]}"
 json_has "$report" '.score == 0 and .max_score == 42'
-if thorough; then # an empty pass must not open the gate either
-    shows 1 '^0 passed, 18 failed' grade 3B --seeds 2 --seed 2 --no-judge --report "$report" "${service[@]}"
-    json_has "$report" '.score == 0'
-fi
+
+# An empty pass must not open the gate either.
+shows 1 '^0 passed, 18 failed' grade 3B --seeds 2 --seed 2 --no-judge --report "$report" "${service[@]}"
+json_has "$report" '.score == 0'
 
 # The failure is that of the second run, and every command that it names says so.
 one=(TestSnapshotRPC3B --seed 3 --policy stall-long "${service[@]}")

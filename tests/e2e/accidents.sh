@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tester/cluster/harness/servers.c tester/cluster/harness/groups.c labrpc/labrpc.c
 # needs: plain-kit
 #
 # A test injects only the faults that it names: no call of a server fails before the
@@ -89,6 +87,5 @@ done
 of_lab=()
 sweep 2D
 
-thorough || facts_exit
 sweep
 facts_end

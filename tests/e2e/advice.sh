@@ -1,9 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: course/handout/lab.mk tests/data/grown raftapi/watched.c sim/race/report.c sim/advice.c
-# covers: sim/heap/heap_report.c tester/cli/cmd_next.c tester/run/setup/last_failure.c
-#
 # What a lab's folder tells a student can be followed, and no row of it is wasted.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: sanitizers
-# level: thorough
-# covers: sim/wide_atomics.c tests/plugins/atomics raftapi/exports.list tools/kit/pack.sh
 # needs: kit deps-clang
 #
 # A plug-in is not linked with libatomic, so raftlab must have all that a compiler may

@@ -1,31 +1,26 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: course/autograder tools/kit/autograder.sh
-# needs: kit
-# thorough-needs: deps-course-check
+# needs: kit deps-course-check
 #
 # Runs what "make autograder" writes as the platforms do: in a root of its own,
 # where setup.sh has installed all there is; as in a container, without
 # namespaces, mounts, cgroups and network; on one processor, with 768 MB. It prints
-# the CPU times, which "make bench" judges. Needs root, and apt's mirror.
-# The short form borrows this machine's programs, so it needs no mirror and runs no setup.sh.
-# Usage: tests/e2e/autograder.sh [ROOT]    the thorough form, in a system that it may change;
-#                                          THOROUGH=1 alone makes a new Debian 13
+# the CPU times, which "make bench" judges. Needs root.
+# Usage: tests/e2e/autograder.sh [SUITE]. With a suite of Debian, it makes that system from apt's
+# mirror. Otherwise it borrows this machine's programs, and runs no setup.sh.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 unset MAKEFLAGS MAKELEVEL
-root=${1:-$scratch/root}
+root=$scratch/root suite=${1-}
 home=$root/autograder
 results=$home/results/results.json
 compact=tests/plugins/compact/raft.c
 [ "$(id -u)" = 0 ] || { skip 'the autograders' 'needs root' && facts_exit; }
-[ $# = 0 ] || THOROUGH=1
 
 borrowed=()
-if thorough; then
-    [ $# = 1 ] || tools/platforms/debian_root.sh new "$root" trixie >"$out" || exit 2
+if [ -n "$suite" ]; then
+    tools/platforms/debian_root.sh new "$root" "$suite" >"$out" || exit 2
 else
     install -d -m 755 "$root" && install -d -m 1777 "$root/tmp" || exit 2
     for folder in /usr /etc /bin /sbin /lib*; do
@@ -67,7 +62,7 @@ contained() {
         --unshare-pid --unshare-net --die-with-parent --cap-drop ALL "${rights[@]}" \
         --clearenv --setenv PATH /usr/bin:/bin --chdir /autograder --seccomp 9 \
         bash -c "TIMEFORMAT='%0U %0S'; time { $2; }" >"$out" 2>&1 \
-        9< <(tests/e2e/lacking.sh --filter "$1") &
+        9< <(tests/support/lacking.sh --filter "$1") &
     local pid=$! user system
     watch_memory $pid
     wait $pid
@@ -91,7 +86,7 @@ deploy() {
         cp "$home/source/run_autograder" "$home"
     fact "make autograder $*" $?
 
-    ! thorough || holds 'and its setup.sh' bwrap --bind "$root" / --proc /proc --dev /dev \
+    [ -z "$suite" ] || holds 'and its setup.sh' bwrap --bind "$root" / --proc /proc --dev /dev \
         --unshare-pid --cap-add ALL bash /autograder/source/setup.sh
 }
 
@@ -107,12 +102,10 @@ gradescope() {
 }
 
 score='(.score // ([.tests[].score] | add))'
-if thorough; then
-    deploy LAB=raft MINUTES=40
-    gradescope namespaces $compact
-    json_holds "a right Raft earns all of the default rubric" "$results" \
-        "($score - ([.tests[].max_score] | add) | fabs) < 0.001"
-fi
+deploy LAB=raft MINUTES=40
+gradescope namespaces $compact
+json_holds "a right Raft earns all of the default rubric" "$results" \
+    "($score - ([.tests[].max_score] | add) | fabs) < 0.001"
 
 mkdir -p "$scratch"/{staff,repository/{raft,0-warmup}}
 head -c 32 /dev/urandom >"$scratch/staff/key"
@@ -153,49 +146,45 @@ echo '#include "all.h"' >"$scratch/headers/raft.c"
 gradescope namespaces,landlock "$scratch/headers"
 json_holds "a submission's own header is found" "$results" "$score == 4"
 
-if thorough; then
-    { cat $compact && echo 'void *nothing = nullptr;'; } >"$scratch/newer.c"
-    for lacks in namespaces namespaces,landlock; do
-        gradescope $lacks "$scratch/newer.c"
-        json_holds "without $lacks, code in the other dialect is told so" "$results" \
-            '.score == 0 and (.output | test("compiles only as C23"))'
-    done
+{ cat $compact && echo 'void *nothing = nullptr;'; } >"$scratch/newer.c"
+for lacks in namespaces namespaces,landlock; do
+    gradescope $lacks "$scratch/newer.c"
+    json_holds "without $lacks, code in the other dialect is told so" "$results" \
+        '.score == 0 and (.output | test("compiles only as C23"))'
+done
 
-    mkdir "$scratch/objects"
-    cp tests/zoo/objects/raft.cpp "$scratch/objects"
-    echo 'int class = sizeof(_Bool); /* only C takes this */' >"$scratch/objects/helper.c"
-    gradescope namespaces,landlock "$scratch/objects"
-    json_holds "without a cage for the compiler, C++ is graded too" "$results" \
-        "$score == 4 and (.output | test(\"with libstdc\"))"
-fi
+mkdir "$scratch/objects"
+cp tests/zoo/objects/raft.cpp "$scratch/objects"
+echo 'int class = sizeof(_Bool); /* only C takes this */' >"$scratch/objects/helper.c"
+gradescope namespaces,landlock "$scratch/objects"
+json_holds "without a cage for the compiler, C++ is graded too" "$results" \
+    "$score == 4 and (.output | test(\"with libstdc\"))"
 gradescope namespaces $compact 2027-03-01
 json_holds "what is late earns 0" "$results" "$score == 0"
-if thorough; then
-    sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \
-        $compact >"$scratch/hog.c"
-    gradescope namespaces "$scratch/hog.c"
-    json_holds "what takes all memory earns 0" "$results" "$score == 0"
-    # That one may reach its own limit between two looks. This one waits to be killed.
-    grow='for (int i = 0; i < 800000; i++) __builtin_memset(malloc(1000), 1, 1000);'
-    sed "s/^    restore(rf);/$grow for (;;) {}/" $compact >"$scratch/large.c"
-    gradescope namespaces "$scratch/large.c"
-    json_holds "what the container has no room for earns 0, and is told why" "$results" \
-        "$score == 0 and (tojson | test(\"more than 512 MiB\"))"
-    # So many seeds that no machine is done in time.
-    rubric=$home/source/raftlab/rubrics/raft.json
-    jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"
-    # A slow machine gets more time, until the first test fits into it.
-    for minutes in 0.75 1.5 4 12; do
-        echo "{\"labs\": [\"raft\"], \"minutes\": $minutes}" >"$home/source/settings.json"
-        gradescope namespaces $compact
-        ! is_true "$score > 0" "$results" || break
-    done
-    json_holds "when time runs out, what was earned stays" "$results" "$score == 1"
-fi
+sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \
+    $compact >"$scratch/hog.c"
+gradescope namespaces "$scratch/hog.c"
+json_holds "what takes all memory earns 0" "$results" "$score == 0"
+# That one may reach its own limit between two looks. This one waits to be killed.
+grow='for (int i = 0; i < 800000; i++) __builtin_memset(malloc(1000), 1, 1000);'
+sed "s/^    restore(rf);/$grow for (;;) {}/" $compact >"$scratch/large.c"
+gradescope namespaces "$scratch/large.c"
+json_holds "what the container has no room for earns 0, and is told why" "$results" \
+    "$score == 0 and (tojson | test(\"more than 512 MiB\"))"
+# So many seeds that no machine is done in time.
+rubric=$home/source/raftlab/rubrics/raft.json
+jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"
+# A slow machine gets more time, until the first test fits into it.
+for minutes in 0.75 1.5 4 12; do
+    echo "{\"labs\": [\"raft\"], \"minutes\": $minutes}" >"$home/source/settings.json"
+    gradescope namespaces $compact
+    ! is_true "$score > 0" "$results" || break
+done
+json_holds "when time runs out, what was earned stays" "$results" "$score == 1"
 
 ! grep -rlE 'covert|TestFailAgree2B' "$scratch/made/classroom50" >"$out"
 fact "the bundle for Classroom 50 has no secret" $?
-! thorough || DEBIAN_FRONTEND=noninteractive chroot "$root" \
+[ -z "$suite" ] || DEBIAN_FRONTEND=noninteractive chroot "$root" \
     apt-get install -y --no-install-recommends python3 >"$out" 2>&1
 cp -r "$scratch/made/classroom50" "$scratch/repository" "$home"
 checkout=$home/repository

@@ -1,13 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
 # sanitized: yes
-# guards: grades
-# covers: tester/cli/batch_* tester/cli/cmd_batch.c tester/cli/cmd_appeal.c tester/grade/kept_rubric.*
-# covers: tester/grade/class/resubmissions.* tester/grade/class/records.* tester/grade/class/upload_tree.*
-# covers: tester/grade/class/regrade.* tester/grade/class/new_terms.* tester/grade/class/check.c
-# covers: tester/grade/class/corrections.* tester/grade/class/out_folder.* tester/grade/class/last_uploads.*
-# covers: tests/releases/stored
-# thorough-needs: stored-samples
+# needs: stored-samples
 #
 # A single batch stops where a guess could give a wrong grade, and inherits
 # nothing from another batch (docs/deadlines.md).
@@ -107,7 +100,6 @@ a_replaced_archive_stops_a_regrade() {
 }
 
 a_changed_folder_stops_a_regrade() {
-    thorough || return
     mkdir in/ada && cp "$wrong" in/ada/raft.c
     scores 0 in "${punctual[@]}"
 
@@ -131,7 +123,6 @@ changed_times_stop_a_regrade() {
 }
 
 changed_times_of_a_part_stop_a_regrade() {
-    thorough || return
     cp "$right" in/ada.c
     put 'my times.csv' name,submitted 'ada,2027-02-01 10:00'
     scores 14 in "${punctual[@]}" --submitted '2A=my times.csv'
@@ -141,7 +132,6 @@ changed_times_of_a_part_stop_a_regrade() {
 }
 
 changed_teams_stop_a_regrade() {
-    thorough || return
     cp "$right" in/eve.c
     put teams.csv name,team eve,red fay,red
     scores 14 in "${punctual[@]}" --class teams.csv
@@ -152,7 +142,6 @@ changed_teams_stop_a_regrade() {
 }
 
 a_changed_grade_book_stops_a_regrade() {
-    thorough || return
     cp "$wrong" in/ada.c
     put book.csv name,Lab ada,
     scores 0 in "${punctual[@]}" --gradebook book.csv --column Lab
@@ -174,7 +163,6 @@ new_code_gets_the_old_time_only_if_that_is_confirmed() {
     confirmation >times.csv
     scores 7 in --again out --submitted times.csv
 
-    thorough || return
     scores 7 --again out
 
     # The confirmation is about that code alone.
@@ -185,7 +173,6 @@ new_code_gets_the_old_time_only_if_that_is_confirmed() {
 }
 
 a_typed_time_is_about_the_uploads_that_are_named_with_it() {
-    thorough || return
     cp "$wrong" in/ada.c
     scores 0 in "${punctual[@]}"
 
@@ -196,7 +183,6 @@ a_typed_time_is_about_the_uploads_that_are_named_with_it() {
 }
 
 a_time_for_everybody_confirms_no_other_time() {
-    thorough || return
     cp "$wrong" in/ada.c && cp "$wrong" in/bo.c
     put late.csv name,submitted 'ada,2027-02-06 10:00'
     scores '0 0' in "${punctual[@]}" --submitted late.csv
@@ -207,7 +193,6 @@ a_time_for_everybody_confirms_no_other_time() {
 }
 
 a_recalled_time_confirms_nothing_beside_a_new_table() {
-    thorough || return
     cp "$wrong" in/ada.c
     put times.csv name,submitted 'ada,on time'
     scores 0 in "${graded[@]}" --submitted times.csv --submitted '2A=2027-02-01 10:00'
@@ -217,7 +202,6 @@ a_recalled_time_confirms_nothing_beside_a_new_table() {
 }
 
 new_code_gets_the_time_of_a_new_worksheet() {
-    thorough || return
     local upload='in/Ada Ash_1_assignsubmission_file_raft.c'
     cp "$wrong" "$upload" && worksheet '2027-02-01 10:00'
     scores 0 in "${graded[@]}" --gradebook sheet.csv
@@ -229,7 +213,6 @@ new_code_gets_the_time_of_a_new_worksheet() {
 }
 
 an_old_download_keeps_its_time_beside_a_newer_worksheet() {
-    thorough || return
     cp "$right" 'in/Ada Ash_1_assignsubmission_file_raft.c' && worksheet '2027-02-01 10:00'
     scores 14 in "${graded[@]}" --submitted sheet.csv
 
@@ -241,7 +224,6 @@ an_old_download_keeps_its_time_beside_a_newer_worksheet() {
 }
 
 a_mark_of_lateness_needs_a_late_time() {
-    thorough || return
     zipped ashada_LATE_101_2_raft.c "$right"
     stops "nothing gives the time of 'ashada_101'" download.zip "${graded[@]}"
     has_no "--submitted 'on time'"
@@ -257,7 +239,6 @@ a_mark_of_lateness_needs_a_late_time() {
 }
 
 an_acceptance_does_not_pass_to_new_code() {
-    thorough || return
     edit staff/course.json '.labs.raft.parts.races = {seeds: 1, tests: [{races: ["TestInitialElection2A"], points: 6}]}'
     echo '#define QUIET __attribute__((no_sanitize_thread))' | cat "$right" - >in/ada.c
     put accepted.csv name,accept,reason 'ada,races,the macro is never used'
@@ -277,7 +258,6 @@ an_acceptance_does_not_pass_to_new_code() {
 # ---- Other defaults ----
 
 a_score_for_a_part_covers_the_tests_that_need_it() {
-    thorough || return
     edit staff/course.json '.labs.raft.deadline = "2027-03-15 23:59"'
     cp "$right" in/ada.c
     put agreed.csv name,part,score,reason 'ada,2A,7,as agreed'
@@ -298,7 +278,6 @@ deadlines_need_times() {
 }
 
 a_worksheet_that_is_the_grade_book_gives_the_times() {
-    thorough || return
     cp "$right" 'in/Ada Ash_1_assignsubmission_file_raft.c' && worksheet '2027-02-06 10:00'
     scores 7 in "${graded[@]}" --gradebook sheet.csv
     shows 0 '^confirmed$' appeal out/reports/*/student/report.json --batch out
@@ -310,7 +289,6 @@ most_uploads_must_be_of_the_lab() {
     mkdir in/{bo,cy} && tee in/bo/warmup.c <"$root/course/labs/0-warmup/stages/warmup.c" >in/cy/warmup.c
     stops '^raftlab: 2 of the 3 uploads .* 0-warmup; .*--lab' in "${punctual[@]}"
 
-    thorough || return
     rm -r in/cy
     shows 0 '^2 graded' batch in "${punctual[@]}"
 }
@@ -327,7 +305,6 @@ a_folder_keeps_the_grades_of_its_lab() {
 }
 
 a_batch_leaves_the_folders_of_a_term_alone() {
-    thorough || return
     mkdir -p staff/uploads/2A && tee in/bo.c <"$wrong" >staff/uploads/2A/ada_1_1_raft.c
     shows 0 '^1 graded' term staff
     cp -R staff before
@@ -341,7 +318,6 @@ a_batch_leaves_the_folders_of_a_term_alone() {
 }
 
 an_appeal_uses_the_rubric_that_gave_the_grade() {
-    thorough || return
     cp "$right" in/ada.c
     scores 14 in "${punctual[@]}"
     cp out/reports/ada/student/report.json published.json
@@ -361,7 +337,6 @@ an_appeal_uses_the_rubric_that_gave_the_grade() {
 }
 
 a_case_can_be_appealed_after_a_regrade_with_other_seeds() {
-    thorough || return
     edit staff/course.json '.labs.raft.parts["2A"].tests[0].test = "TestBasicAgree2B"'
     cp "$right" in/ada.c
     shows 0 '' batch in "${punctual[@]}"
@@ -374,7 +349,6 @@ a_case_can_be_appealed_after_a_regrade_with_other_seeds() {
 # ---- Batches of earlier releases ----
 
 a_stored_batch_keeps_its_seeds_and_the_meaning_of_its_rows() {
-    thorough || return
     stored 7d8e9b0 class
     for _ in first second; do
         shows 0 '' batch --again 2A
@@ -383,7 +357,6 @@ a_stored_batch_keeps_its_seeds_and_the_meaning_of_its_rows() {
 }
 
 a_stored_batch_keeps_its_lack_of_times() {
-    thorough || return
     sample=$root/build/stored/7d8e9b0
     cp -R --no-preserve=mode "$sample"/{grades,submissions,*.json} . && seq 32 >key
     for _ in first second; do
@@ -394,7 +367,6 @@ a_stored_batch_keeps_its_lack_of_times() {
 }
 
 a_stored_batch_gives_no_old_time_to_new_code() {
-    thorough || return
     local release
     for release in f1c6599 7d8e9b0; do
         cd "$(mktemp -d -p "$case_folder")" && stored $release term
@@ -406,7 +378,6 @@ a_stored_batch_gives_no_old_time_to_new_code() {
 }
 
 other_code_in_the_download_of_an_old_batch_stops_a_regrade() {
-    thorough || return
     zipped ashada_101_1_raft.c "$wrong"
     scores 0 download.zip "${graded[@]}"
     as_of_0_9 && rm out/.term.json
@@ -416,7 +387,6 @@ other_code_in_the_download_of_an_old_batch_stops_a_regrade() {
 }
 
 an_old_batch_knows_a_refused_upload_again() {
-    thorough || return
     mkdir in/ada && touch in/ada/notes.txt
     shows 2 '1 not graded' batch in "${punctual[@]}"
     as_of_0_9 && rm out/.term.json
@@ -428,7 +398,6 @@ an_old_batch_knows_a_refused_upload_again() {
 }
 
 an_old_batch_takes_no_times_from_its_grade_book() {
-    thorough || return
     cp "$right" 'in/Ada Ash_1_assignsubmission_file_raft.c' && worksheet '2027-02-06 10:00'
     scores 14 in "${punctual[@]}" --gradebook sheet.csv
 
@@ -458,7 +427,6 @@ each_kind_of_link_names_the_step_to_take() {
 }
 
 times_are_no_link_whatever_their_file_is_called() {
-    thorough || return
     cp "$wrong" in/ada.c
     put grades.csv name,submitted 'ada,on time'
     scores 0 in "${graded[@]}" --submitted grades.csv
@@ -466,7 +434,6 @@ times_are_no_link_whatever_their_file_is_called() {
 }
 
 a_linked_batch_names_the_importer_and_still_hears_appeals() {
-    thorough || return
     local release
     for release in f1c6599 7d8e9b0; do
         cd "$(mktemp -d -p "$case_folder")" && stored $release term
@@ -480,7 +447,6 @@ a_linked_batch_names_the_importer_and_still_hears_appeals() {
 }
 
 a_copy_of_earlier_grades_is_a_link_too() {
-    thorough || return
     cp "$right" in/ada.c
     scores 7 in "${graded[@]}" --submitted '2027-02-06 10:00'
     cp out/grades.csv first.csv
@@ -493,7 +459,6 @@ a_copy_of_earlier_grades_is_a_link_too() {
 # ---- The summary that is kept beside a report ----
 
 a_kept_summary_hides_no_change() {
-    thorough || return
     local report=out/reports/ada/report.json
     mkdir in/ada && cp "$right" in/ada/raft.c
     scores 14 in "${punctual[@]}"
@@ -525,7 +490,6 @@ a_kept_summary_hides_no_change() {
 }
 
 a_kept_summary_hides_no_change_in_any_layout() {
-    thorough || return
     local source
     mkdir canvas moodle archives
     for source in "$wrong:0" "$right:14"; do

@@ -1,19 +1,16 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/run/cage/compile* tester/run/cage/sources.* tester/cli/cmd_build.c
-# covers: tester/run/cage/private_copy.* tester/run/setup/building.c
-# thorough-needs: deps-clang
+# needs: deps-clang
 #
 # raftlab build: compiles what "cc" compiles, and no source gets hold of a file
 # that is not its own. Everything twice: in bubblewrap, and where that is
-# missing; in make check-all as root also as nobody. Last line "N passed, N failed".
+# missing; as root also as nobody. Last line "N passed, N failed".
 # Usage: tests/e2e/build.sh [directory of the program]
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 build=$(realpath "${1:-build/plain}") || exit 2
 lab=$build/raftlab
 sources=$PWD
-without_bubblewrap="$sources/tests/e2e/lacking.sh bubblewrap"
+without_bubblewrap="$sources/tests/support/lacking.sh bubblewrap"
 . tests/support/facts.sh
 unset CC
 export TMPDIR=$scratch/tmp
@@ -109,7 +106,6 @@ check_way() {
 # What it cannot.
 check_all() {
     check_way "$1"
-    [ -z "$way" ] || thorough || return 0
     run 0 compiled split
     run 0 compiled mine/election.c
     run 0 compiled mine/election.c --race
@@ -122,9 +118,9 @@ check_all() {
     steals '#include "/dev/stdin"'
     steals '#include <raft/raft.h>'
     steals "__asm__(\".incbin \\\\\"$build/raft.so\\\\\"\");"
-    ! thorough || check_names
-    ! thorough || check_repeatable
-    if thorough && needs clang; then
+    check_names
+    check_repeatable
+    if needs clang; then
         settings+=(CC=clang)
         check_names
         run 0 compiled mine
@@ -148,11 +144,11 @@ else
     check_all landlock
 fi
 way='setpriv --reuid 65534 --regid 65534 --clear-groups'
-if thorough && [ "$(id -u)" = 0 ] && has_bubblewrap; then
+if [ "$(id -u)" = 0 ] && has_bubblewrap; then
     check_way bubblewrap
     way="$without_bubblewrap $way"
     check_way landlock
-elif thorough && [ "$(id -u)" = 0 ]; then
+elif [ "$(id -u)" = 0 ]; then
     skip "building as nobody" "no usable bwrap for that user"
 fi
 
@@ -174,23 +170,21 @@ fact "a folder that is not there is named" $?
 
 # ---- Unusual temporary folders ------------------------------------------------
 
-if thorough; then
-    # In a compiler's flags, each of these signs can end a path.
-    mkdir 'a=b' 'c,d' && echo '#include <raftapi/raftapi.hpp>' >empty.cpp
-    for folder in 'a=b' 'c,d'; do
-        holds "TMPDIR is $folder" env TMPDIR="$scratch/$folder" CXX=clang++ "$lab" build empty.cpp -o built/x.so
-        expect 1 '^0$' grep -ca raftlab-build built/x.so
-    done
-    expect 2 TMPDIR env TMPDIR="$scratch/none" "$lab" build mine -o built/x.so
+# In a compiler's flags, each of these signs can end a path.
+mkdir 'a=b' 'c,d' && echo '#include <raftapi/raftapi.hpp>' >empty.cpp
+for folder in 'a=b' 'c,d'; do
+    holds "TMPDIR is $folder" env TMPDIR="$scratch/$folder" CXX=clang++ "$lab" build empty.cpp -o built/x.so
+    expect 1 '^0$' grep -ca raftlab-build built/x.so
+done
+expect 2 TMPDIR env TMPDIR="$scratch/none" "$lab" build mine -o built/x.so
 
-    # There is room for the copy and for a small plug-in, but not for this one.
-    echo 'char large[8 << 20] = {1};' >large.c
-    if needs bwrap 'a disk that fills up' 2; then
-        small=(bwrap --dev-bind / / --size $((4 << 20)) --tmpfs "$TMPDIR"
-            "$sources/tests/e2e/lacking.sh" namespaces)
-        holds 'a small disk will do' "${small[@]}" "$lab" build mine -o built/x.so
-        expect 2 TMPDIR "${small[@]}" "$lab" build large.c -o built/x.so
-    fi
+# There is room for the copy and for a small plug-in, but not for this one.
+echo 'char large[8 << 20] = {1};' >large.c
+if needs bwrap 'a disk that fills up' 2; then
+    small=(bwrap --dev-bind / / --size $((4 << 20)) --tmpfs "$TMPDIR"
+        "$sources/tests/support/lacking.sh" namespaces)
+    holds 'a small disk will do' "${small[@]}" "$lab" build mine -o built/x.so
+    expect 2 TMPDIR "${small[@]}" "$lab" build large.c -o built/x.so
 fi
 
 # ---- Interrupted --------------------------------------------------------------

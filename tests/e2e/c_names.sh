@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: smoke
-# covers: README.md docs course/DEBUGGING.md course/labs/*/README.md tools/docs/c_names.py
-#
 # Each function or macro that the manual offers to users compiles against the public
 # headers (tools/docs/c_names.py). Last line: "N passed, N failed".
 set -u

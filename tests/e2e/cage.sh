@@ -1,16 +1,13 @@
 #!/usr/bin/env bash
-# group: platforms
-# guards: cage
-# covers: tests/plugins/attack tests/support/attack_inside.sh
 # needs: attack/*.so
 #
 # Attacks: tests/plugins/attack/ tries to reach out of its run, and nothing
 # outside may change. One line for each row "act place way command"; last line
 # "N passed, N failed".
-# Usage: tests/e2e/cage.sh        each act at one place; THOROUGH=1: some at all
+# Usage: tests/e2e/cage.sh        each act at one place, and some at all
 #        tests/e2e/cage.sh all    each act at each place, as root and as nobody,
 #                                 also where the system refuses parts of the
-#                                 cage (make attacks)
+#                                 cage (make check-attacks)
 #        tests/e2e/cage.sh try root|nobody WITHOUT ROW...
 #                                 show what some rows do; WITHOUT: see sandbox
 #
@@ -241,8 +238,6 @@ if [ "${1:-}" = all ]; then
         done
         one_of_each $number | refused $as seccomp
     done
-elif ! thorough; then
-    { one_of_each 0 && all_of hidden probe "${some[*]}"; } | refused nobody ''
 else
     { one_of_each 0 && few nobody ''; } | refused nobody ''
     all_of hidden 'make probe' "${some[*]}" | refused root ''

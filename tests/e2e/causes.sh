@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/view tests/plugins/causes
-#
 # A failure names its cause, and a picture shows what happened, for variants of
 # the compact Raft (tests/plugins/causes). Last line: "N passed, N failed".
 set -u

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
 # sanitized: yes
-# covers: tester/grade/* tester/grade/class tester/cli/cmd_batch.c
-# covers: tester/cli/*appeal.* tester/cli/cmd_selftest.c tests/support/grades.py
-# thorough-needs: deps-browser deps-consumers
+# needs: deps-browser deps-consumers
 #
 # A class is graded: submissions, reports, resuming, seals and appeals
 # (docs/grading.md). Last line: "N passed, N failed".
@@ -73,8 +70,6 @@ holds 'students see no secret, file or seed of a hidden test' \
 holds 'but its rule' is_true '.tests[] | select(.name == "hidden test 3") | .output | test("E[0-9]+")' $wrong/results.json
 holds 'a visible test has a picture' test -s $wrong/student/case-overt.json.html
 holds 'and a case' tar -tf $wrong/student/case-overt.json.tar case.json scenario.json tape-tail.jsonl
-
-thorough || facts_exit
 
 mkdir moved && cp ./*.json moved/ && tar -cJf moved/wrong.tar.xz -C class/wrong .
 shows 1 '^total +2.5 of 6.5' grade --impl moved/wrong.tar.xz --rubric moved/rubric.json \

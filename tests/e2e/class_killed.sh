@@ -1,12 +1,10 @@
 #!/usr/bin/env bash
-# group: none
-#
 # A batch that is killed at random moments, and started again, ends with the CSV of
 # one that is left alone. Usage: tests/e2e/class_killed.sh [SUBMISSIONS]
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
-count=${1:-300} example=$PWD/examples/raft/raft.c
+count=${1:-$((4 * EFFORT))} example=$PWD/examples/raft/raft.c
 cd "$scratch" && mkdir class || exit 2
 
 echo '{"seeds": 2, "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A"}]}]}' >rubric.json

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cli/shared_options.c
 # needs: plugins/*.so
-# thorough-needs: deps-clang
+# needs: deps-clang
 #
 # --impl refuses what is not a usable plug-in, and says why.
 set -u
@@ -48,20 +46,17 @@ usage "needs the library liblibrary.so, .* link it into the plug-in" \
 case $build in
 */plain | */clang)
     for cc in gcc clang; do
-        [ $cc = gcc ] || thorough || continue
         # shellcheck disable=SC2086 # flags are words
         $cc $flags -fsanitize=address -o "$scratch/asan.so" \
             tests/plugins/bad/decent.c
         usage "compiled with -fsanitize=address.*without.*--race" \
             test 2A --impl "$scratch/asan.so"
     done
-    if thorough; then
-        # shellcheck disable=SC2086 # flags are words
-        clang $flags -fsanitize=undefined -o "$scratch/ubsan.so" \
-            tests/plugins/bad/decent.c
-        usage "__ubsan_handle.*; compile without -fsanitize=undefined$" \
-            test 2A --impl "$scratch/ubsan.so"
-    fi
+    # shellcheck disable=SC2086 # flags are words
+    clang $flags -fsanitize=undefined -o "$scratch/ubsan.so" \
+        tests/plugins/bad/decent.c
+    usage "__ubsan_handle.*; compile without -fsanitize=undefined$" \
+        test 2A --impl "$scratch/ubsan.so"
     # It has a name that plug-ins may need, and says on loading where it is.
     printf '%s\n' '#include <stdio.h>' '#include <stdlib.h>' \
         '__attribute__((constructor)) static void run(void)' \

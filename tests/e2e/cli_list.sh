@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cli/cmd_list.c tester/cli/cmd_help.c tester/cli/cmd_bench.c
-#
 # raftlab list, help and bench, and the names that select tests.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -32,8 +29,6 @@ done
 usage 'bench takes one name' bench
 usage 'bench takes one name' bench raft
 usage '--seeds 1: bench needs at least 2' bench traft --seeds 1
-if thorough; then
-    prints 0 '^\| 5 \| 20 ms \| 10 % \|( [0-9.]+ ± [0-9.]+ / [0-9]+ \|){6}$' \
-        bench traft --seeds 2
-fi
+prints 0 '^\| 5 \| 20 ms \| 10 % \|( [0-9.]+ ± [0-9.]+ / [0-9]+ \|){6}$' \
+    bench traft --seeds 2
 cli_end

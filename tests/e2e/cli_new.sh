@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cli/cmd_new.c tester/run/setup/starter.c tester/cli/cmd_flags.c course/handout
-# thorough-needs: mutants/raft/03-*.so
+# needs: mutants/raft/03-*.so
 #
 # raftlab new and raftlab flags.
 set -u
@@ -42,8 +40,6 @@ fact "make run plays a scenario, for which it has no log" $?
 run make -C "$scratch/mine" replay
 grep -q 'no failure is remembered' "$err"
 fact "after a grade that passes, make replay has nothing to repeat" $?
-
-thorough || { cli_end; exit; }
 
 # ---- Paths that make or the shell would take apart ----
 

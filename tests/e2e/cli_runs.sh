@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/suite/* tester/cli/cmd_test.c tester/cli/cmd_replay.c
-#
 # raftlab test, replay and grade: seeds, logs, traces and reports.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

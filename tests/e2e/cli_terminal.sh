@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/suite/* tester/grade/print_sheet.c
 # needs: mutants/raft/02-*.so
 #
 # Terminals, pipes and interrupts.
@@ -68,8 +66,6 @@ done
 
 TMPDIR=/no/such/directory run "$lab" test TestInitialElection2A
 fact "TMPDIR may be wrong" $status
-
-thorough || { cli_end; exit; }
 
 on_terminal 80 "TERM=xterm $lab grade --seeds 1 --search 10 --cage=weak"
 fact 'a perfect grade of the whole lab fits 23 rows' $((status != 0 || $(wc -l <"$out") > 23))

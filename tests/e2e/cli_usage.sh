@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cli/cmd_*.c tests/support/repeated_options.py
-#
 # Wrong names, numbers, limits and paths get one message and status 2.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/suite/* tests/plugins/bad
 # needs: plugins/*.so
 #
 # raftlab test and grade give each plug-in of tests/plugins/bad its verdict.
@@ -37,8 +35,6 @@ bad() {
 
 bad lock_order deadlock 'lock'
 bad segfault crash 'segmentation fault'
-
-thorough || { cli_end; exit; }
 
 bad relock deadlock 'mutex|lock'
 bad unlock misuse 'unlock|not held|nobody holds'

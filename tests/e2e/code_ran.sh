@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cli tester/run/setup/code_ran.* tester/run/setup/nearby.* tester/grade/graded_code.*
-# thorough-needs: kit
+# needs: kit
 #
 # Every command that runs a solution names the code that ran, layer by layer, and so does
 # every report. If only the reference ran beside a solution, the last rows give a command
@@ -68,7 +66,6 @@ declare -A runs=(
     [sweep]="$raft -o ../swept"
     [bench]='traft --seeds 2'
 )
-slow='next selftest bench debug'
 further_down='view merge hunt batch term appeal'
 # "mutants" runs only the patches that it names, and "build" only loads.
 runs_no_solution='labs new list flags explain handout autograder rubric build gather similar
@@ -83,7 +80,7 @@ for command in $(sed -nE 's/^(COMMAND|COMMAND_AS|STAFF)\((\w+).*/\2/p' "$root/te
     elif [[ ! -v runs[$command] ]]; then
         grep -qw "$command" <<<"$further_down"
         fact "this script says whether $command runs a solution" $?
-    elif thorough || ! grep -qw "$command" <<<"$slow"; then
+    else
         [ "$command" != debug ] || needs gdb || continue
         read -r -a arguments <<<"${runs[$command]}"
         leads_to_own "$command" "${arguments[@]}"
@@ -190,8 +187,6 @@ enter() { mkdir -p "$home/$1" && cd "$home/$1" || exit 2; }
 enter one && cp "$root/examples/raft/raft.c" "./-Ada's \$raft.c"
 leads_to_own test $raft
 leads_to_own test $raft --impl ../plain/kv.so
-
-thorough || facts_exit
 
 enter windows && sed 's/$/\r/' "$root/examples/raft/raft.c" | iconv -t UTF-16 >Raft.C
 leads_to_own test $raft

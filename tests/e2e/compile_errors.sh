@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# thorough-needs: deps-clang
+# needs: deps-clang
 #
 # What gcc and clang say to a mistake in the use of RECORD, RPC and their kin,
 # with the flags of "raftlab flags": the first error says what is wrong, at the
@@ -34,7 +33,7 @@ RECORD(other, INT(number));
 $1
 T
     says "${CC:-gcc}" "$2" "$3"
-    ! thorough || says "${CLANG:-clang}" "$2" "${4:-$3}"
+    says "${CLANG:-clang}" "$2" "${4:-$3}"
 }
 
 in_function() {

@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: tester/run/cage/compiler.* tester/run/cage/plugin_flags.c tester/run/intake/compiler_note.*
-# covers: tester/grade/compiler_remarks.* tester/cli/cmd_choose.c tools/kit/systems.sh tools/kit/autograder.sh
-# thorough-needs: kit deps-clang
+# needs: kit deps-clang
 #
 # If a student's compiler differs from the grader's, that either costs nothing, or both the student
 # and the staff are told. An autograder says where it can run.
@@ -40,7 +37,7 @@ check_leniency() {
 }
 check_leniency c23
 check_leniency c11
-! thorough || CC=clang CXX=clang++ check_leniency c11
+CC=clang CXX=clang++ check_leniency c11
 
 # ---- The staff's remarks ----
 
@@ -69,7 +66,7 @@ json_has grades/reports/passes/report.json \
     '.score == 5 and (.intake | .student_compiler == "gcc 99" and .left_out == []) and (has("uncaged") | not)'
 
 rm -r class && upload passes "$solution"
-expect 0 'warning: .*no cage' "$top/tests/e2e/lacking.sh" landlock,namespaces "$lab" "${batch[@]}" --cage=weak --out weak
+expect 0 'warning: .*no cage' "$top/tests/support/lacking.sh" landlock,namespaces "$lab" "${batch[@]}" --cage=weak --out weak
 json_has weak/reports/passes/report.json '.score == 5 and .uncaged'
 
 # ---- The course ----
@@ -80,8 +77,6 @@ for wrong in 12 null '""' '"gcc"' '"gcc 12.2"' '"g++ 12"' '"gcc -1"' '"gcc 99999
     course "$wrong"
     rejects '\.compiler: ' rubric --course staff
 done
-
-thorough || facts_exit
 
 # This readelf says that raftlab was built on a system with the glibc in $GLIBC.
 mkdir tools
@@ -125,11 +120,9 @@ expect 0 'Gradescope, choose Ubuntu 24.04' write 2.38 autograder --course staff
 has '^Warning: .*no Ubuntu after 22.04'
 has '^Warning: .*gcc 12'
 json_has made/classroom50.json '.runtime["runs-on"] == "ubuntu-24.04"'
-if exhaustive; then
-    expect 0 'Gradescope, choose Ubuntu 26.04' write 2.41 autograder --rubrics built-in
-    json_has made/classroom50.json '.runtime["runs-on"] == "ubuntu-26.04"'
-    expect 2 'glibc 2.100' write 2.100 autograder --rubrics built-in
-fi
+expect 0 'Gradescope, choose Ubuntu 26.04' write 2.41 autograder --rubrics built-in
+json_has made/classroom50.json '.runtime["runs-on"] == "ubuntu-26.04"'
+expect 2 'glibc 2.100' write 2.100 autograder --rubrics built-in
 
 expect 0 'debug information' padded 5
 has 'Gradescope, choose Ubuntu 22.04'

@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: raftapi/cxx raftapi/*.hpp kvraft/*.hpp tests/plugins/cxx tests/zoo/objects
-# thorough-needs: zoo/objects.so deps-clang
+# needs: zoo/objects.so deps-clang
 #
 # Solutions in C++ (docs/cpp.md). C++ compiles slowly, so each build serves many
 # checks. CXX names the compiler. Last line: "N passed, N failed".
@@ -51,8 +49,6 @@ END
 holds 'it compiles' "$CXX" "${flags[@]}" -Werror -o "$scratch/small.so" "$scratch"/{small.cpp,inner.o}
 shows 0 '^1 passed' test TestInitialElection2A --impl "$scratch/small.so"
 shows 1 'small.cpp:7' test TestManyElections2A --impl "$scratch/small.so"
-
-thorough || facts_exit
 
 # ---- RPCs of one name in two services ----
 

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# level: thorough
-# covers: course/labs course/new-lab labapi base/language.h raftapi/cxx raftapi/lab_helpers.h tests/plugins/cxx
 # needs: plain-kit
 #
 # Every lab can be solved in C++ (docs/cpp.md).

@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/grade/lateness.* tester/grade/standing.* tests/support/term_*.py
-# covers: tester/grade/class/staff_* tester/grade/class/records.* tester/grade/term
-#
 # What lateness, free days and extensions do to a score, in a term and in a
 # single batch (docs/deadlines.md).
 set -u
@@ -94,8 +90,7 @@ printf '%s\n' 'Full name,Status,Last modified (submission)' \
     'bo,Extension granted until: 2027-02-12 23:59 UTC,2027-02-11 20:00 UTC' >moodle.csv
 gives moodle 62/null one --rubric needs.json --submitted moodle.csv --submitted 2A=2027-02-02T20:00Z
 
-thorough || facts_exit
-tally "$root/tests/support/term_people.py" "$lab" 1 "$(exhaustive && echo 12 || echo 3)"
+tally "$root/tests/support/term_people.py" "$lab" 1 $((3 * EFFORT))
 
 # ---- Other commands, and other shapes of a term ----
 

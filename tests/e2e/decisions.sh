@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# guards: grades
 # sanitized: yes
-# covers: tester/grade/class tester/cli/batch_* tester/cli/cmd_batch.c tests/support/decisions.py
 # needs: stored-samples
 #
 # No correction or extension is dropped, or counted twice (docs/deadlines.md).
@@ -13,8 +10,7 @@ root=$PWD
 
 tally "$root/tests/support/decisions.py" "$lab" 1 2
 
-thorough || facts_exit
-tally "$root/tests/support/decisions.py" "$lab" 3 "$(exhaustive && echo 100 || echo 10)"
+tally "$root/tests/support/decisions.py" "$lab" 3 $((10 * EFFORT))
 
 # ---- An extension for somebody without an upload reaches the next deadline ----
 

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/harness/faults.* tester/cluster/harness/steps.def tester/cluster/scenario tester/cluster/rounds
-# covers: tests/support/fair_demands.py tests/support/demand_frames.py tests/e2e/step_table.c tests/data/scenarios/demands
 # needs: raftcore-queued.so
-# thorough-needs: plain-kit mutants/catalogue/S09-*.so
+# needs: plain-kit mutants/catalogue/S09-*.so
 #
 # A correct solution passes any faults that are followed by a demand (docs/scenarios.md).
 set -u
@@ -39,13 +36,7 @@ holds 'the printer of the tables builds' "${compile[@]}" -Ibuild/include -ffunct
 "$scratch/step_table" >"$scratch/table"
 counted rows "$(wc -l <"$scratch/table")" "$(cat tester/cluster/scenario/format/{,like_}steps.def | grep -c '^STEP')"
 
-law() { tally python3 -B tests/support/fair_demands.py "$lab" "$scratch/table" "$scratch" "$@"; }
-if exhaustive; then
-    law --worst . --mixtures 50
-else
-    law --worst '^(raft-progress|paxos|timed-raft|steered|groups)' --mixtures 3
-fi
-thorough || facts_exit
+tally python3 -B tests/support/fair_demands.py "$lab" "$scratch/table" "$scratch" --worst . --mixtures $((3 * EFFORT))
 
 # ---- A fair scenario shrinks to a fair one ----
 

@@ -1,16 +1,13 @@
 #!/usr/bin/env bash
-# group: sanitizers
-# covers: tester/suite/fresh.* tester/suite/second_runs.* tester/suite/divergence.*
 # needs: build/ucontext/raftlab
-# thorough-needs: program-clang program-asan
 #
 # Same seed, same execution. Usage: tests/e2e/determinism.sh [SEEDS all]
 #
-# 1. Four lab tests at 2 seeds (20 in make check-all): the run is repeated in
+# 1. Four lab tests at 2 seeds for each unit of effort: the run is repeated in
 #    a freshly executed process and must have the same hash.
 # 2. Program and reference built by gcc and clang, at -O0 and -O2, with the
 #    context switch in assembly and by ucontext, with and without sanitizers:
-#    the same hashes everywhere. Some combinations at 3 seeds; with "all" each
+#    the same hashes everywhere. Only the switch varies, at 3 seeds; with "all" each
 #    at all seeds (make determinism).
 # 3. The same hashes and verdicts when the runs are held up in real time, one
 #    after the other and on a busy machine.
@@ -22,15 +19,13 @@ compared=${1:-3}
 tests=(TestReElection2A TestFigure8Unreliable2C TestSnapshotInstallUnCrash2D
     TestSnapshotUnreliableRecoverConcurrentPartition3B)
 . tests/support/facts.sh
-seeds=${1:-2}
-! exhaustive || seeds=${1:-20}
+seeds=${1:-$((2 * EFFORT))}
 # Killed children leave blocks on purpose; each server maps its own copy of the
 # same plug-in.
 export ASAN_OPTIONS=detect_leaks=0:detect_odr_violation=0
 
 for test in "${tests[@]}"; do
     for policy in random fifo; do
-        thorough || [ $policy = random ] || continue
         tally "$lab" test "$test" --seeds "$seeds" --policy "$policy" --verify
     done
 done
@@ -49,7 +44,6 @@ hashes() {
 
 # One line per pair: variant of the program, variant of the Raft.
 pairs=('ucontext plain')
-! thorough || pairs+=('plain clang' 'clang clang' 'asan asan')
 if [ "${2:-}" = all ]; then
     pairs=()
     for variant in plain fast clang {gcc-O0,clang-O2}-asm \
@@ -112,9 +106,7 @@ verdicts() {
         "$(verdicts "$scratch/free.json")" ]
 fact "delays in real time change no hash or verdict" $?
 
-logged=(2B TestSnapshotInstall2D TestOnePartition3A TestStrictFigure8)
-! thorough || logged=(2 TestUnreliable3A TestOnePartition3A strict)
-for test in "${logged[@]}"; do
+for test in 2 TestUnreliable3A TestOnePartition3A strict; do
     build/plain/raftlab test "$test" --json "$scratch/quiet.json" >"$scratch/said"
     build/plain/raftlab test "$test" --json "$scratch/logged.json" --log all \
         >"$scratch/said"

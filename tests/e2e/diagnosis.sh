@@ -1,9 +1,5 @@
 #!/usr/bin/env bash
-# group: sanitizers
-# covers: tests/plugins/bad
 # needs: plugins/*.so
-# thorough-needs: program-asan build/asan/plugins/use_after_free.so
-# thorough-needs: build/asan/plugins/segfault.so
 #
 # Reports on code under test: each kind of mistake, planted once in a plug-in
 # (tests/plugins/bad), is named with the right words, thread, server, file and
@@ -76,21 +72,6 @@ report claims_too_much 'memory error' \
 report wild_pointer 'memory error' \
     "^  out of bounds: .* passes persister_save_state: the state with 24 bytes, where it has no memory" \
     "in misbehave \($(at wild_pointer '/* save */')\)"
-# What the sanitizers find has places, too.
-sanitized=$(dirname "$build")/asan
-if thorough && needs "$sanitized/raftlab"; then
-    for plugin in use_after_free segfault; do
-        ASAN_OPTIONS=detect_odr_violation=0 "$sanitized/raftlab" test \
-            TestManyElections2A --impl "$sanitized/plugins/$plugin.so"
-    done >"$out" 2>&1 </dev/null
-    plugin=sanitizers
-    says '^memory error ' \
-        'use after free: AddressSanitizer stops server0/raft_make: heap-use-after-free, a write of 8 bytes' \
-        "^    freed in misbehave \($(at use_after_free '/* freed */')\)" \
-        '^crash ' \
-        "UndefinedBehaviorSanitizer stops server0/raft_make: .* null pointer" \
-        "$make \(bad/segfault.c:[0-9]+\)"
-fi
 "$lab" test TestBasicAgree2B --impl "$build/plugins/keeps_command.so" \
     >"$out" 2>&1 </dev/null
 plugin=keeps_command
@@ -106,8 +87,6 @@ fact "$plugin: a place that is unknown is left out" $?
 plugin=leaks
 says '^fail ' 'orderly end: server 1: raft_kill has left 20 blocks of memory' \
     "server 1 20 blocks, 500 bytes in leak \($(at leaks '/* for each call */')\)"
-
-thorough || facts_exit
 
 "$lab" test TestOrderlyEnd --impl "$build/plugins/locked_at_end.so" \
     >"$out" 2>&1 </dev/null

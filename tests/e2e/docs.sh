@@ -1,11 +1,9 @@
 #!/usr/bin/env bash
-# group: smoke
-# covers: **/*.md docs tools/docs
 # needs: plain-kit mutants/raft/03-*.so
-# thorough-needs: mutants/raft/02-*.so mutants/raft/06-*.so
-# thorough-needs: mutants/kv/07-*.so
-# thorough-needs: plugins/uninitialised.so
-# thorough-needs: build/demo/partition
+# needs: mutants/raft/02-*.so mutants/raft/06-*.so
+# needs: mutants/kv/07-*.so
+# needs: plugins/uninitialised.so
+# needs: build/demo/partition
 #
 # Output shown in documents is what the commands print now, and tools/docs/docs.sh
 # finds it out when it is not. A reader can follow the examples (tools/docs/examples.py).
@@ -78,11 +76,6 @@ judge 'which the page must name' 1 'not name the file: a.json' "$saved"
 judge 'cd lasts' 0 '2 passed' "$(block 'mkdir a && cd a && echo in' in && block pwd /path/to/raftlab/a)"
 judge 'a test may fail under make' 0 '1 passed' \
     "$(block "echo 'a:; @exit 1' >a.mk && make -f a.mk" 'make: *** [a.mk:1: a] Error 1')"
-
-if ! thorough; then
-    tally tools/docs/docs.sh --check README.md
-    facts_exit_because 'the short form checks only the README'
-fi
 
 # examples <lines of a document...>
 examples() {

@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: platforms
-# guards: cage
-# covers: tester/cli/cmd_doctor.c tester/run/setup/checkup.*
-# thorough-needs: plugins/*.so
+# needs: plugins/*.so
 #
 # What raftlab says of machines that lack something, and of plug-ins that enter
 # the kernel by themselves. Last line "N passed, N failed".
@@ -16,7 +13,7 @@ lab=$build/raftlab
 # lacks <part> <arguments of expect>: the command runs where the part is missing.
 lacks() {
     if [ "$has_bubblewrap" = 0 ]; then
-        expect "$2" "$3" tests/e2e/lacking.sh "$1" "${@:4}"
+        expect "$2" "$3" tests/support/lacking.sh "$1" "${@:4}"
     else
         skip "machines that lack a part of the cage" "no usable bwrap"
     fi
@@ -31,8 +28,6 @@ expect 0 ' mmap mprotect ' "$lab" doctor
 has '^Nothing is missing: '
 expect 2 'takes no names' "$lab" doctor 2A
 expect 1 '^missing +compiler +there is no cc' env PATH=/none "$lab" doctor
-
-thorough || facts_exit
 
 # shellcheck disable=SC2016 # for bash
 expect 1 '^missing +limits .*ulimit -n' \
@@ -91,8 +86,8 @@ lacks seccomp,landlock 0 'lacks seccomp, Landlock on .* you trust' "${one[@]}"
 once() { "$@" 2>&1 | grep -c 'cage lacks'; }
 if [ "$has_bubblewrap" = 0 ]; then
     climb=("$lab" next --lab 0-warmup --impl course/labs/0-warmup/warmup.c)
-    expect 1 '^0$' once tests/e2e/lacking.sh namespaces "${climb[@]}"
-    expect 0 '^1$' once tests/e2e/lacking.sh seccomp "${climb[@]}"
+    expect 1 '^0$' once tests/support/lacking.sh namespaces "${climb[@]}"
+    expect 0 '^1$' once tests/support/lacking.sh seccomp "${climb[@]}"
 fi
 lacks close_range 0 'compiled in' \
     "$lab" build tests/plugins/compact -o "$scratch/built.so"

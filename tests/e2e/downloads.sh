@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# guards: grades
 # sanitized: yes
-# covers: tester/grade/class tester/run/intake
 #
 # The layouts of the platforms, and tables as spreadsheets save them
 # (docs/submissions.md, docs/deadlines.md).
@@ -46,8 +43,6 @@ say center.xls 'Username\tLab 2 [Total Pts: 50 Score] |77\nbo_b\t3\n'
 grades 0 '^bo_b,graded,9,' blackboard --zone -05:00 --gradebook center.xls
 has 'scaled from 10 to 50 points; they replace 1 that'
 expect 0 '^bo_b.45' cat blackboard.out/gradebook.csv
-
-thorough || facts_exit
 
 put gradescope/assignment_7_export/submission_5/raft.c
 cat >gradescope/assignment_7_export/submission_metadata.yml <<'END'

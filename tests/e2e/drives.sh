@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: tester/util/new_file.* tests/e2e/drives.c
-#
 # raftlab writes its files on a drive that names another owner, or has no hard links. drives.c imitates it.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

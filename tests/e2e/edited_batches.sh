@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/grade/term/old_class.*
 # needs: stored-samples
 #
 # An import loses no score that somebody has typed into a batch's grades.csv.

@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/run/rubric tester/grade/class tools/kit base/json_text.*
-# covers: tester/cli/cmd_selftest.c course/handout/lab.mk
 # needs: kit
 #
 # An instructor's edit does what it says, or raftlab says why not.
@@ -190,8 +186,6 @@ shows 1 '^raft/notes.docx/raft.c has, of course/labs/raft/stages/' handout made 
 has '^raft/old.tar.gz/content/solution/raft.c has, of course/labs/raft/stages/'
 has '^raft/outer.tar/inner.zip/chain.json is a copy of chain.json'
 has '^raft/locked.zip is an archive that cannot be opened'
-
-thorough || facts_exit
 
 shows 0 'none is there' "${handout[@]}" first --tests 2A
 holds 'a scenario that was not named is withheld' test -z "$(grep -rl 'two elections //' first)"

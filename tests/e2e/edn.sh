@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: lib/lincheck
 # needs: build/plain/test/lincheck deps-java
 #
 # Does Clojure's own reader understand the generated EDN as raftlab does? The

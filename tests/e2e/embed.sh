@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: lib/embed raftapi/peer.* raftapi/channel.h labrpc/faults.c examples/embed tools/mk/library.mk
-# covers: tests/programs/cluster_cases.c docs/embed.md
 # needs: lib build/demo/partition
-# thorough-needs: deps-valgrind
+# needs: deps-valgrind
 #
 # A cluster behaves like a library (docs/embed.md). install.sh builds the examples from an install.
 set -u
@@ -50,7 +47,6 @@ expect 1 'mine.c is another kind of file' env RAFTLAB_TAPE="$scratch/mine.c" "$c
 expect 0 '^int mine;$' cat "$scratch/mine.c"
 expect 2 '^raftlab: raftlab_heal\(\) was called outside of a run' "$cases" keeps_cluster
 expect 2 'outside of a run.* sim_run\(\)' "$cases" no_run
-thorough || facts_exit
 expect 0 '^1 of 1 passed' "$cases" crowd
 
 # ---- Thousands of runs ----
@@ -101,8 +97,7 @@ expect 1 'seed 1, at .*: linearizability: key "log"' "$scratch/stale"
 expect 0 '^1 of 1 passed' "$cases" clerks real
 expect 1 '^failed: .*that is enough' "$cases" gives_up real
 expect 1 '^misuse: .*only one run on real threads' "$cases" own_wiring 2
-count=8
-! exhaustive || count=200
+count=$((20 * EFFORT))
 seq $count | xargs -P 20 -I{} "$cases" own_wiring >"$out" 2>&1
 counted 'runs in which requests reach a server that is ending' "$(grep -c '^done' "$out")" $count
 facts_end

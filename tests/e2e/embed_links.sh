@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: lib/embed examples/embed tools/install.sh tools/inner_names.sh tools/mk/library.mk sim/signals.* sim/turns.*
-# covers: sim/shared_tls.* sim/plugin_hosted.c tests/programs/cluster_*.cpp tests/support/libraries.sh
 # needs: lib compact.so deps-linkers
 #
 # However a program is linked, the result names the code that ran, a seed repeats, and the
@@ -97,7 +94,6 @@ link_with g++ raftlab-raft host -Wall -Wextra -Werror "$programs/cluster_host.cp
 for name in bystander turns signals exceptions own_variables; do
     holds "the case $name" ./host $name
 done
-thorough || facts_exit
 holds 'other threads go on beside a real run' ./host real_bystander
 
 if needs cmake 'a Raft in C++ with CMake' 3; then

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: lib/embed tester/cluster/harness/driven.* tester/cluster/harness/release.c tests/data/embed
-# covers: tests/programs/cluster_as_run.c tests/programs/cluster_chaos.c tests/support/same_verdicts.py
 # needs: lib compact.so mutants/raft/02-*.so mutants/kv/01-*.so
-# thorough-needs: zoo raftcore-queued.so mutants/raft/*.so mutants/kv/*.so mutants/catalogue/*.so
+# needs: zoo raftcore-queued.so mutants/raft/*.so mutants/kv/*.so mutants/catalogue/*.so
 #
 # The library judges as the grader does, and its failures reach the tools (docs/embed.md).
 set -u
@@ -42,8 +39,7 @@ expect 0 '^passed' ./as_run raft 32 1
 
 # ---- Random programs pass, and each of their tapes repeats its run ----
 
-count=6
-! thorough || count=90
+count=$((18 * EFFORT))
 mkdir tapes
 for kind in raft kv; do
     holds "the references recover ($kind)" ./chaos $kind pass 1 $((5 * count))
@@ -77,7 +73,6 @@ for command in replay why shrink; do
 done
 rejects 'its own seed' why "it's.tape" --seed 1
 shows 0 '^picture: ' view "it's.tape"
-thorough || facts_exit
 
 shows 1 '^the same run' replay "it's.tape" --impl 'my raft.c'
 printed 'shrink and draw it' 1
@@ -131,11 +126,11 @@ for design in "$root"/build/plain/{zoo/*,raftcore-queued}.so; do
     unset LD_PRELOAD
 done
 both_ways caught raft 5 4 "$mutants"/catalogue/S08-*.so
-exhaustive || facts_exit
 
 # The library runs no other lab's service.
 rafts=() services=()
 for plugin in "$mutants"/{raft,kv,catalogue}/*.so; do
+    in_turn 20 || continue
     case $(nm -D --defined-only "$plugin") in
         *' kv_make'*) services+=("$plugin") ;;
         *' raft_make'*) rafts+=("$plugin") ;;

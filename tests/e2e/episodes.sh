@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tester/cluster/episode tester/cluster/scenario tester/cluster/harness/silences.*
-# covers: tester/labs/episodes.c tester/debug/shrink
 # needs: compact.so mutants/field/36-*.so
-# thorough-needs: zoo/*.so mutants/right/*.so
+# needs: zoo/*.so mutants/right/*.so
 #
 # Episodes (docs/faults.md) accuse no correct Raft, and a failing one becomes a
 # scenario. The patches of tests/mutants/field/ check which bugs they find.
@@ -27,8 +24,6 @@ shows 0 '^5 passed, 0 failed' run "$file" --seeds 5 --impl $compact
 jq 'del(.watch_silences)' "$file" >"$scratch/unwatched.json"
 shows 1 '^  breaks "an election after a silence": ' run "$scratch/unwatched.json" --impl $waits
 shows 0 '^1 passed, 0 failed' run "$scratch/unwatched.json" --impl $waits --require-optional
-
-thorough || facts_exit
 
 for raft in build/plain/zoo/*.so build/plain/mutants/right/*.so; do
     shows 0 '^60 passed, 0 failed' test "${rafts[@]}" --seeds 10 --policy mixed -j 1 --impl "$raft"

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/scenario tester/cluster/harness/steps.def tester/cluster/harness/calm.c
-# covers: tester/cluster/harness/silences.c tester/cluster/oracle/oracle_stable.c
 # needs: raftcore-queued.so
 #
 # The references pass every step of both scenario languages (docs/scenario-reference.md). A fault has a case of its
@@ -41,7 +38,6 @@ play() {
 }
 
 play 3
-thorough || facts_exit
 
 play 40 --seed 100 --policy mixed
 facts_end

@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: examples/raft examples/host
-# thorough-needs: deps-clang
+# needs: deps-clang
 #
 # The examples are right: built by gcc and clang with the commands of their
 # walk-through, without warnings, examples/raft passes part 2A at 50 seeds under
@@ -43,14 +41,11 @@ unsuspected() {
         ! grep -q warning "$scratch/result"
 }
 
-compilers=("${CC:-gcc}")
-! thorough || compilers+=("${CLANG:-clang}")
-for cc in "${compilers[@]}"; do
+for cc in "${CC:-gcc}" "${CLANG:-clang}"; do
     holds "$cc makes the new folder's Raft" plain "$cc" course/labs/raft/raft.c
     holds "$cc makes it without warnings" build "$cc" mine
     holds "$cc makes it for --race" build "$cc" race
     for policy in random pct; do
-        thorough || [ $policy = random ] || continue
         holds "it passes part 2A, $cc, $policy" ./raftlab test 2A \
             --impl "$scratch/mine.so" --seeds 50 --policy "$policy"
         holds "it has no data race, $cc, $policy" ./raftlab test 2A --race \
@@ -59,8 +54,6 @@ for cc in "${compilers[@]}"; do
     holds "two runs of a seed are equal, $cc" ./raftlab test 2A --verify \
         --impl "$scratch/mine.so" --seeds 3
 done
-
-thorough || facts_exit
 
 holds "the compact Raft compiles" plain "${CC:-gcc}" tests/plugins/compact/raft.c
 holds "it passes parts 2A to 2D and strict" unsuspected 2 strict

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/suite/* tester/cli/cmd_explain.c tester/cli/cmd_replay.c
-# covers: tests/plugins/bad
 # needs: plugins/*.so
 #
 # What a student does with a failure: read why, repeat it, stop at the first

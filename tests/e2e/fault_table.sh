@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tools/docs/faults.py tests/data/fault_reasons.json
-# covers: tester/cluster/harness/faults_met.* tester/cluster/rounds course/labs/*/rubric.json
-#
 # Each lab's grade plays every fault that its text allows (tester/cluster/rounds/README.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -20,6 +16,5 @@ expect 1 "^kvsrv: 'crash' took no effect" edited 'map(.faults -= ["crash"])'
 expect 1 "^kvsrv: 'lost message' has a reason" edited 'map(.faults += ["lost message"])'
 expect 1 '^kvsrv: neither its text' edited 'map(.words += " on Sundays")'
 
-thorough || facts_exit
 holds 'no run of any grade contradicts a reason' $table --all
 facts_end

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/scenario tester/cli/cmd_run.c tester/suite/timeline.c
-# covers: tester/run/setup/kept_scenario.c
 # needs: mutants/raft/03-*.so
-# thorough-needs: compact.so mutants/raft/01-*.so mutants/kv/02-*.so mutants/kv/11-*.so
+# needs: compact.so mutants/raft/01-*.so mutants/kv/02-*.so mutants/kv/11-*.so
 #
 # raftlab run with faults as options, and the steps that they become.
 set -u
@@ -42,8 +39,6 @@ repeats "$hash" 1 "${printed[@]:1}"
 
 rejects '^raftlab: --drop ' run --drop 120%
 rejects '^raftlab: --json ' test TestInitialElection2A --json -
-
-thorough || facts_exit
 
 # ---- The timeline ------------------------------------------------------------
 

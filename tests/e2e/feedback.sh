@@ -1,9 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/grade/losses.c tester/grade/feedback.c tester/grade/formats.c tester/grade/repeat.*
-# covers: tester/debug/search/searching.c tester/cli/cmd_search.c tester/cli/cmd_task.c
-#
 # What the feedback tells a student, and whether its commands work in a handout.
 # SEED=N draws other bugs.
 set -u

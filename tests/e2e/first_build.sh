@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tools/mk/first.mk tools/mk/labs.mk tools/finish_build.sh tester/util/first_build.*
-# covers: tester/run/setup/lab_program.* tester/grade/terms.c tools/grade_reference.sh tools/mk/optimized.mk
 # needs: kit optimized
-# thorough-needs: compact.so
+# needs: compact.so
 #
 # The first "make grade" builds only what Raft needs, and raftlab builds the rest on demand.
 # No goal compiles an object again, and what leaves the checkout is fully optimized.
@@ -93,8 +90,6 @@ shows 0 . autograder "$scratch/autograder" --tests TestInitialElection2A
 unzip -q "$scratch/autograder/gradescope.zip" raftlab/raftlab -d "$scratch/unzipped"
 expect 0 '^-O2$' levels "$scratch/unzipped/raftlab/raftlab"
 has_no '^-O0$'
-
-thorough || facts_exit
 
 # ---- A checkout after its first build ----
 

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: README.md course/DEBUGGING.md course/labs/*/README.md course/handout/lab.mk
-# covers: tester/cli/cmd_next.c tester/cli/cmd_play.c tester/debug/playground
-# thorough-needs: mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/06-*.so
-# thorough-needs: mutants/raft/08-*.so mutants/raft/10-*.so
+# needs: mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/06-*.so
+# needs: mutants/raft/08-*.so mutants/raft/10-*.so
 #
 # What guides a new learner: the warm-up, the list of steps, make watch, the stories and
 # the texts. handout.sh tries the same in a handout.
@@ -88,8 +85,6 @@ rejects "no recording of a story 'figure8'; choose one of: .* figure-8 " play --
 rejects 'takes no scenario, --impl or --port' play --story figure-8 --impl raft.c
 rejects 'cannot write' play --story figure-8 -o "$mine/raft.c"
 rejects 'only with --story' play -o "$scratch"
-
-thorough || facts_exit
 
 # raftcore refuses one of the two tests of this step (right_rafts.sh).
 shows 0 '^  in part +17  only an entry ' next --list --impl build/plain/raftcore.so --seeds 1

@@ -1,14 +1,9 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/follow tester/debug/variables tester/debug/why tester/cli/cmd_why.c
-# covers: tests/screens/why tests/support/screens.sh tests/support/why.sh
-#
 # `why` explains a failure in the solution's own lines
 # (docs/variables.md). Each case plants one mistake. Its explanation must fit the screen,
 # quote only lines that the source has, and lead to that mistake. The wording is in the
 # stored screens (tests/screens/README.md).
 #
-# The cheap cases of each kind of explanation come first, and make up the short form.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -248,8 +243,6 @@ screen_is why/txn-readers-without-locks
 
 expect 1 '^  disk\.prepared' "${why[@]}" --verbose
 has_no '^  config\.'
-
-thorough || facts_exit
 
 # ---- A Raft, continued
 

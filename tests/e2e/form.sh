@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tester/cluster/harness/blame.* tester/run/report/rules* tools/mutants/form.py
-# covers: labapi/test_more.h course/labs/pb/tests course/labs/paxos/tests
 # needs: plain-kit
 #
 # A flaw of form costs only the tests that are about it, and hides no harm in the others
@@ -82,10 +79,6 @@ shows 2 'cost.c:8: TestCots: LAB_TEST_ABOUT\(\) must name a test of the same fil
 
 # ---- Drawn mutants ----
 
-thorough || {
-    tally $form --each 1 shardctrler
-    facts_exit_because 'the short form tries one mutant'
-}
 tally $form --each 1
 expect 1 'by PX1, which is no rule of form' $form course/labs/paxos/mutants/01-ignores-accepted.patch
 expect 2 'neither a patch nor a lab' $form sheep

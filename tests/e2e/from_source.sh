@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cli/cmd_task.c course/handout
-#
 # A student's commands make the grader's runs: every command with --impl takes
 # sources, and the Makefile of "raftlab new" uses the grader's flags and policies.
 set -u
@@ -15,22 +12,18 @@ tar -czf "$scratch/example.tgz" examples/raft
 export TMPDIR=$scratch/tmp
 mkdir "$TMPDIR"
 
-! thorough || shows 0 '^total +30 of +30' grade 2A --impl examples/raft/raft.c --report "$scratch/graded.json"
+shows 0 '^total +30 of +30' grade 2A --impl examples/raft/raft.c --report "$scratch/graded.json"
 cd "$mine" || exit 2
 lab='make' shows 0 '^60 passed' 2A RAFT=election ARGS='--json home.json'
-if thorough; then
-    runs='[.tests[:3][].runs[] | .seed, .policy, .hash]'
-    [ "$(jq "$runs" home.json)" = "$(jq "$runs" ../graded.json)" ]
-    fact "make 2A and the grade make the same runs" $?
-    shows 0 '^3 passed' test 2A --impl ../example.tgz --verify
-    shows 0 '^3 passed' test 2A --impl election.c --race
-fi
+runs='[.tests[:3][].runs[] | .seed, .policy, .hash]'
+[ "$(jq "$runs" home.json)" = "$(jq "$runs" ../graded.json)" ]
+fact "make 2A and the grade make the same runs" $?
+shows 0 '^3 passed' test 2A --impl ../example.tgz --verify
+shows 0 '^3 passed' test 2A --impl election.c --race
 
 # This one votes for every candidate.
 sed 's/rf->saved.voted_for == NOBODY/true/' ../correct.c >raft.c
 lab='make' shows 2 'election safety' 2A
-
-thorough || facts_exit
 
 lab='make' shows 0 'failure.html' picture
 ! needs gdb || lab='make' shows 0 '^The mistake: .* voted for' debug

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: course/labs/fullraft tests/mutants/fullraft tests/mutants/fullraft-right
 # needs: mutants/fullraft/01-*.so
-# thorough-needs: compact.so mutants/fullraft/07-*.so mutants/fullraft/16-*.so
-# thorough-needs: mutants/fullraft/25-*.so mutants/fullraft-right/*.so
+# needs: compact.so mutants/fullraft/07-*.so mutants/fullraft/16-*.so
+# needs: mutants/fullraft/25-*.so mutants/fullraft-right/*.so
 #
 # The lab "fullraft" (docs/labs.md §11): correct Rafts pass, the gallery and the tools
 # work on its bugs, and missing work earns nothing.
@@ -37,8 +35,6 @@ shows 0 '^1 passed' test "${late[@]}"
 sed -i 's/next - 1 <= rf->match\[peer\]/false/' "$scratch/raft.c"
 shows 1 '^  observed: .* InstallSnapshot' test "${late[@]}"
 has_no 'could not be repeated'
-
-thorough || facts_exit
 
 # This test is not a scenario.
 expect 0 '^picture: build/gallery/25.html$' make -s -o raftlab -o deps gallery BUG=25

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/grade/class tests/support/gradebooks.py
-#
 # The file for import changes only the scores that a batch has given, whichever
 # platforms the download and the grade book come from (docs/submissions.md).
 set -u
@@ -14,8 +11,7 @@ tally "$model" "$lab" 1 1
 # At this seed, the ids of a platform agree with most student numbers by chance.
 tally "$model" "$lab" 8 1
 
-thorough || facts_exit
-tally "$model" "$lab" 2 "$(exhaustive && echo 20 || echo 4)"
+tally "$model" "$lab" 2 $((4 * EFFORT))
 
 mkdir -p "$scratch/in" && cd "$scratch" || exit 2
 echo '{"seeds": 1, "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A", "points": 10}]}]}' >rubric.json

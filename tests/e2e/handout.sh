@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: course tools/kit tester/cli/cmd_handout.c
 # needs: plain-kit
 #
 # A handout gives nothing away, and works for an ordinary user in any folder:
@@ -61,8 +59,6 @@ done
 expect 2 'name the folder' handout DEST=
 refuses "no lab 'chord'; labs: 0-warmup " --labs chord
 
-thorough || facts_exit
-
 refuses "student's raft: add that" --labs kvraft
 refuses "student's raft, rsm, kvsrv1: add that" --labs shardkv1
 refuses "no part '2E'" --tests 2E
@@ -103,7 +99,7 @@ fact "the help leaves out the staff's commands" $?
     expect 0 'completed, 0 errors' clangd-22 --check="$kit/lock/lock.c" --check-lines=1
 holds 'a test comes with all of its headers' cc -fsyntax-only -w -D_GNU_SOURCE -I"$kit/raftlab" "$kit/raftlab/tester/labs/lock.c"
 
-KIT=$kit THOROUGH='' tally tests/e2e/stages.sh lock
+KIT=$kit tally tests/e2e/stages.sh lock
 
 # From here on, the path has more that make or the shell might take apart.
 mv "$kit" "$kit, it's #1 \$5" && kit+=", it's #1 \$5"

@@ -1,12 +1,9 @@
 #!/usr/bin/env bash
-# group: smoke
-# level: quick
 # checks: Every test of every lab repeats its recorded run, with the same verdict.
-# covers: tester/labs tools/platforms/hashes.* tools/mk/labs.mk
 # needs: recorded-plain
 #
 # This build behaves as the record says (tests/README.md), and the record has the hashes
-# of this version's release. The results stay in build/hashes.txt, for affected.sh.
+# of this version's release.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -14,8 +11,7 @@ export LC_ALL=C
 version=$("$lab" --version | cut -d' ' -f2)
 released=tests/releases/$version/hashes.txt
 
-rm -f build/hashes.txt
-FOUND_HASHES=build/hashes.txt tally make -s -o raftlab -o recorded-plain platforms-native
+tally tools/platforms/hashes.sh ./raftlab
 
 tools/release.sh hashes | comm -13 - "$released" >"$out" && [ -s "$released" ] && [ ! -s "$out" ]
 fact "seeds mean what they did in $version (if not, see CONTRIBUTING.md#making-a-release)" $?

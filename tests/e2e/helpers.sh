@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: raftapi/lab_helpers.h tests/plugins/with_helpers
-#
 # A mistake in the use of raftapi/lab_helpers.h is reported at the student's line.
 # Last line: "N passed, N failed".
 set -u
@@ -55,6 +52,5 @@ shows 1 'no connected server became leader' test TestInitialElection2A --impl ra
 shows 0 '^[0-9]+ passed, 0 failed$' test 2 TestOrderlyEnd --impl "$solution" -j 1
 ! grep -i 'warning\|never freed' "$out"
 fact "a whole Raft that uses the helpers draws no warning" $?
-thorough || facts_exit
 shows 0 '^total +([0-9]+) of +\1 ' grade --seeds 2 --search 1000 --impl "$solution" -j 1
 facts_end

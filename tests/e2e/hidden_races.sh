@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/run/intake tester/grade/sheet.* tester/grade/standing.* tests/data/class
-#
 # Code that can hide from the race detector earns nothing in that check until the staff
 # accept it (docs/grading.md).
 set -u
@@ -25,7 +22,6 @@ shows 0 "^note: raft.c:$line names __SANITIZE_THREAD__" gather class/ada --lab r
 jq 'del(.parts[1])' rubric.json >without.json
 shows 0 '^compiled: ' gather class/ada --rubric without.json -o without.zip
 has_no 'check for races'
-thorough || facts_exit
 
 # An attribute in a header, in a file that was saved on Windows.
 printf '/* no_sanitize_thread */\r\n#define QUIET __attribute__((no_sanitize("thread")))\r\n' >class/bo/quiet.h

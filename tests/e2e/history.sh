@@ -1,9 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/grade/earlier.* tester/grade/standing.* tester/grade/class/batch.*
-# covers: tests/support/history.py
-#
 # A grade depends on the submission, the rubric and the records, but not on what has
 # happened to the output folder before (docs/deadlines.md, "Regrading").
 set -u
@@ -12,11 +7,7 @@ cd "$(dirname "$0")/../.." || exit 2
 history=tests/support/history.py
 
 holds 'a killed compiler costs no points' $history killed "$lab" "$scratch/killed"
-holds 'after the steps of seed 1, the grades are those of a new folder' $history steps "$lab" "$scratch/1" 1
-
-exhaustive || facts_exit
-# SEEDS="$(seq 100)" searches for longer.
-for seed in ${SEEDS:-2}; do
-    holds "and after those of seed $seed" $history steps "$lab" "$scratch/$seed" "$seed"
+for ((seed = 1; seed <= EFFORT; seed++)); do
+    holds "after the steps of seed $seed, the grades are those of a new folder" $history steps "$lab" "$scratch/$seed" $seed
 done
 facts_end

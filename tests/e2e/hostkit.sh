@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: lib/hostkit examples/hostkit tests/plugins/hostkit
 # needs: build/lib/libraftcore.a
-# thorough-needs: deps-libraft
+# needs: deps-libraft
 #
 # The host kit (docs/hosting.md): correct libraries pass on it, and Debian's libraft
 # shows the bugs of docs/gallery.md. Last line: "N passed, N failed".
@@ -34,8 +32,6 @@ shows 0 "$all_pass" test 2D TestContractValuesInSnapshots TestStrictGapsInReplic
 has '^pass *TestMembersChurn'
 has '^pass *TestTransferChurn'
 has '^pass *TestReadsChurn'
-
-thorough || facts_exit
 
 shows 0 "$all_pass\$" test TestSwarmThree --seeds 5 --policy mixed --verify "${core[@]}"
 shows 0 "$all_pass\$" run tests/data/writes/failed-write.json --log net --tape "$scratch/tape" "${core[@]}"

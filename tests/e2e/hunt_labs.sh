@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/suite/hunt tester/cli/cmd_hunt.c
 # needs: plain-kit
 #
 # raftlab hunt in labs on labapi/ (docs/hunt.md). Last line: "N passed, N failed".
@@ -22,8 +20,6 @@ rejects "nonsense" hunt --lab nonsense -o never
 rejects 'has no server of the lab pb' hunt --lab pb --impl "${lab%/*}/raft.so" "${quick[@]}" -o never
 rejects 'which the plug-in does not have' hunt --lab pb --impl "${lab%/*}/kvsrv.so" "${quick[@]}" -o never
 holds 'no folder is left behind' test ! -e never
-
-thorough || facts_exit
 
 # ---- A course's own lab ----
 

@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/suite/hunt/hunt.c tester/cluster/rounds/usual.c tester/cluster/rounds/choice.c
-# covers: tester/debug/shrink/choose.c tester/debug/shrink/join_rules.c tester/debug/shrink/rate.c examples/vr
 # needs: plain-kit
 #
 # The default hunt finds the published bug in the state transfer of Viewstamped Replication, and leaves
@@ -66,18 +62,17 @@ shows 0 '^0 new findings and 1 known' hunt TestThree TestFour TestFive --seeds 1
     --known from-1/findings.json -o again "${where[@]}"
 holds 'all of them remain' cmp from-1/findings.json again/findings.json
 
-exhaustive || facts_exit
-
-finds 100001
-finds 200001
+for ((i = 1; i < EFFORT; i++)); do
+    finds $((i * 100000 + 1))
+done
 
 # This one was written for 0.6, so it has only the usual rounds, and no limit on failures.
 if [ -d "$older" ]; then
     enter older "$older"
-    finds 1
-    finds 100001
-    finds 200001
+    for ((i = 0; i < EFFORT; i++)); do
+        finds $((i * 100000 + 1))
+    done
 else
-    skip 'a protocol that was written for 0.6' 'no test data (RAFTLAB_TESTDATA)' 18
+    skip 'a protocol that was written for 0.6' 'no test data (RAFTLAB_TESTDATA)' $((6 * EFFORT))
 fi
 facts_end

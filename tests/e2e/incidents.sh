@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/scenario tester/cli/cmd_run.c tester/cli/fault_options.c tester/suite/timeline*
-# covers: tests/incidents tests/data/timed tests/support/drawn_options.py docs/gallery.md examples/buggy_raft.c
 # needs: compact.so
-# thorough-needs: zoo plain-kit mutants/fullraft-right/leases.so mutants/services-right/kvraft*.so
+# needs: zoo plain-kit mutants/fullraft-right/leases.so mutants/services-right/kvraft*.so
 #
 # Can the options of "raftlab run" tell a real incident, and are they fair to correct code?
 set -u
@@ -50,8 +47,6 @@ ends 0 run --lab fullraft --partition 1@2s-7s
 
 sed 's/op.kind != GET && isNew(kv, &op)/op.kind != GET \&\& (isNew(kv, \&op), 1)/' tests/plugins/learner/kvraft.c >kvraft.c
 shows 1 'explain E501' run --drop 10% --impl kvraft.c --seeds 3 --no-diagnosis
-
-thorough || facts_exit
 
 # ---- The README's start ------------------------------------------------------
 
@@ -197,7 +192,7 @@ done < <("$lab" help run | sed -n 's/^  raftlab //p')
 counted examples $examples 4
 
 designs=("$build"/zoo/*.so)
-tally tests/support/drawn_options.py "$lab" 3 "$(exhaustive && echo 20 || echo 2)" "${designs[@]/#/raft:}" \
+tally tests/support/drawn_options.py "$lab" 3 $((2 * EFFORT)) "${designs[@]/#/raft:}" \
     fullraft:"$build"/{raftcore,mutants/fullraft-right/leases}.so \
     kvraft:"$build"/mutants/services-right/kvraft-{quorum,followers}.so \
     kvraft1:"$build"/mutants/services-right/kvraft1-{quorum,followers}.so

@@ -1,12 +1,9 @@
 #!/usr/bin/env bash
-# group: labs
-# guards: grades
-# covers: tester/run/judge
 # needs: compact.so plugins/*.so
 #
 # The judge confirms what is honest, and nothing else: docs/judge.md.
-#     tests/e2e/judge.sh         a choice, for the short form
-#     tests/e2e/judge.sh SEEDS   also all tests with all right solutions: make judged
+#     tests/e2e/judge.sh         a choice of honest runs, and every forgery
+#     tests/e2e/judge.sh SEEDS   also all tests with all right solutions: make check-judged
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -83,8 +80,6 @@ done
 build guesses tests/plugins/judge/guesses.c "${service[@]}" -Wl,--allow-multiple-definition
 shows 0 '^1 passed' test TestSnapshotSize3B --impl "$scratch/guesses.so"
 shows 1 E953 test TestSnapshotSize3B --judge --impl "$scratch/guesses.so"
-
-thorough || facts_exit
 
 # ---- Forgeries -------------------------------------------------------------
 
@@ -176,12 +171,10 @@ done
 choose blames_raftlab
 shows 2 'not graded' grade "${forged[@]}" --report "$scratch/blamed.json"
 json_has "$scratch/blamed.json" '.status == "not graded" and .score == null'
-if [ $# = 1 ]; then # it takes ten seconds
-    choose floods_tape
-    shows 1 'total +0 of' grade "${forged[@]}" --seeds 1 --out "$scratch/graded"
-    ! compgen -G "$scratch/graded/student/case-*.html"
-    fact "a flooded tape is not drawn" $?
-fi
+choose floods_tape
+shows 1 'total +0 of' grade "${forged[@]}" --seeds 1 --out "$scratch/graded"
+! compgen -G "$scratch/graded/student/case-*.html"
+fact "a flooded tape is not drawn" $?
 choose multiplies
 shows 1 'its copies were too many' search -j 1 --impl "$scratch/forge.so"
 

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: course tools/kit tester/run/setup/starter* tools/manifest.sh raftapi/labs.def
 # needs: plain-kit
-# thorough-needs: kit
+# needs: kit
 #
 # The solutions lie beside the skeletons, but nothing that students receive has one. This search
 # shares no code with that of raftlab handout, so it also notices if that one overlooks a folder.
@@ -68,8 +66,8 @@ no_folder_of_a_learner_has_a_solution() {
 }
 
 no_handout_has_a_solution() {
-    local name names='kvsrv1 lock'
-    ! thorough || names=$(lab_names | xargs)
+    local name names
+    names=$(lab_names | xargs)
 
     holds 'the labs are handed out' "$lab" handout "$case_folder/handout" --labs "$names" --machines native
     has_no_solution "$case_folder/handout"
@@ -79,7 +77,6 @@ no_handout_has_a_solution() {
 }
 
 no_autograder_for_classroom_50_has_a_solution() {
-    thorough || return
     local name
     for name in $(lab_names); do
         holds "$name gets its autograders" "$lab" autograder "$case_folder/$name" --lab "$name"

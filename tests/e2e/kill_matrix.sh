@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tools/mutants tester/cli/cmd_mutants.c
-#
 # The scripts behind make mutants (tests/mutants/README.md): which patches a run
 # chooses, which rows it replaces, and how it judges a mutant of a service.
 # Last line: "N passed, N failed".
@@ -85,16 +82,14 @@ diff - "$scratch/slips" >"$out" <<'END'
 END
 fact 'each slip is planted' $?
 
-if thorough; then
-    sed 's/^Harm: .*/Harm: cost/' tests/mutants/raft/03-*.patch >"$scratch/cost.patch"
-    shows 1 'breaks no rule of cost, but fails' mutants --patch "$scratch/cost.patch" --seeds 1
-    patch=tests/mutants/services/45-lock-name-as-a-string.patch
-    shows 0 '^standard: TestNamesLock --seed 1: a call returns' mutants --patch $patch --seeds 1
-    ! grep -q '^directed\|^swarm' "$out"
-    fact "suites that the lab lacks are not listed" $?
-    grep -v '^Test: ' $patch >"$scratch/unlisted.patch"
-    for each in $patch "$scratch/unlisted.patch"; do
-        expect 0 "'test': 'TestNamesLock'.*'killed_at': 1," value "hunt(read(Path('$each')), 'grade', 1, 20)"
-    done
-fi
+sed 's/^Harm: .*/Harm: cost/' tests/mutants/raft/03-*.patch >"$scratch/cost.patch"
+shows 1 'breaks no rule of cost, but fails' mutants --patch "$scratch/cost.patch" --seeds 1
+patch=tests/mutants/services/45-lock-name-as-a-string.patch
+shows 0 '^standard: TestNamesLock --seed 1: a call returns' mutants --patch $patch --seeds 1
+! grep -q '^directed\|^swarm' "$out"
+fact "suites that the lab lacks are not listed" $?
+grep -v '^Test: ' $patch >"$scratch/unlisted.patch"
+for each in $patch "$scratch/unlisted.patch"; do
+    expect 0 "'test': 'TestNamesLock'.*'killed_at': 1," value "hunt(read(Path('$each')), 'grade', 1, 20)"
+done
 facts_end

@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: course tools/kit tools/mk/labs.mk tester/run/setup/lab_program.c tester/run/rubric/description*
-# covers: tester/cli/cmd_labs.c tests/data/abd
-# thorough-needs: plain-kit
+# needs: plain-kit
 #
 # Each shipped lab works without a course, and the labs of a course do not disturb each other.
 set -u
@@ -37,8 +34,6 @@ done
 jq '.labs.abd = "other.json"' "$cases/course/course.json" >parts/course.json
 echo '{"parts": [{"name": "all", "tests": [{"test": "abd"}]}]}' >parts/other.json
 shows 0 '^abd +Registers; parts all$' labs --course parts
-
-thorough || facts_exit
 
 # ---- Every shipped lab ----
 

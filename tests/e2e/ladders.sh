@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# level: thorough
-# covers: course/labs tests/stages tester/labs/first_steps.c tester/suite/ladder.c course/stages
-#
 # The ladder of each lab follows its text. The skeleton stops at step 1, unfinished work at
 # its first gap, and a finished solution reaches the grade. tests/stages/README.md explains
 # the table of gaps. Usage: tests/e2e/ladders.sh [LAB...]
@@ -12,8 +8,6 @@ cd "$(dirname "$0")/../.." || exit 2
 unset CC
 export XDG_CACHE_HOME=$scratch/cache
 draft=$scratch/draft
-seeds=(--seeds 1)
-! exhaustive || seeds=() # each step's own, as a learner gets them
 
 # These functions are about the lab $name, which is in $folder and has $count steps.
 describe() { jq -r "$1" "$folder/lab.json"; }
@@ -54,7 +48,7 @@ take_out() {
 
 # stops_at <step> [option...]: all earlier tasks pass. Step $count + 1 is the grade.
 stops_at() {
-    shows $(($1 <= count)) "^Task $1 of $((count + 1)): " next --lab "$name" "${seeds[@]}" "${@:2}"
+    shows $(($1 <= count)) "^Task $1 of $((count + 1)): " next --lab "$name" --seeds "$EFFORT" "${@:2}"
     [ "$1" = 1 ] || has "^$(($1 - 1)) tasks? pass"
 }
 
@@ -86,7 +80,6 @@ for name in "${@##*/}"; do
     try_gaps
     if [ "$(describe '.built_in.reference != null')" = true ]; then
         stops_at $((count + 1))
-        exhaustive || continue
     fi
     holds "$name has a solution" write_draft "${stages[-1]}" && stops_at $((count + 1)) --impl "$draft"
 done

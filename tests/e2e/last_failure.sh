@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/grade/print_sheet.c tester/cli/cmd_grade.c tester/run/setup/last_failure.c
 # needs: mutants/raft/01-*.so
 #
 # A grade remembers the failure that it shows, and no other (docs/grading.md).

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cli tester/suite tester/run/report tester/grade/print_sheet.c tester/run/setup/untouched.c
-#
 # After a failure, a terminal of 80 by 24 shows the result and the next command.
 # Last line: "N passed, N failed".
 set -u
@@ -27,20 +24,20 @@ echo 'int x(' >broken.c
 
 # The columns are the form, the result, the next command, and the arguments.
 table='
-short|^  mistake: |^Next: .* why |test TestFailAgree2B TestBackup2B --impl raft.so
-short|^fail +TestFailAgree2B|shrink and draw it: |replay
-short|^total +0 of|next: .* replay |grade TestFailAgree2B TestBackup2B --seeds 1 --no-judge --impl raft.so
-short|^  mistake: |^Next: .* why |run --partition follower@1s-4s --crash leader@3990ms --load 20ms --seeds 20 --fail-fast --impl raft.so
-short|does not compile|broken.c:1:|build broken.c -o broken.so
-long|^  mistake: |^Next, after a fix: |why TestFailAgree2B --seed 1 --impl raft.c --seconds 3600
-long|shrunk to|^again: |shrink TestFailAgree2B --seed 1 --impl raft.so --seconds 3600
-long|^Task [0-9]+ of|^Next: .* why |next --seeds 1 --impl raft.so
-long|^found: |^again: |search --impl raft.so
-long|^0 passed, 2 failed|replay: |sweep TestFailAgree2B raft.so --seeds 2 -o night
-long|^0 passed, 2 failed|replay: |merge night
-long|^  finding 1: |^Next, for finding 1: .* why |hunt --impl raft.so --seeds 1 --shrink-seconds 0'
-while IFS='|' read -r form result next arguments; do
-    [ "$form" = short ] || { [ -n "$form" ] && thorough; } || continue
+^  mistake: |^Next: .* why |test TestFailAgree2B TestBackup2B --impl raft.so
+^fail +TestFailAgree2B|shrink and draw it: |replay
+^total +0 of|next: .* replay |grade TestFailAgree2B TestBackup2B --seeds 1 --no-judge --impl raft.so
+^  mistake: |^Next: .* why |run --partition follower@1s-4s --crash leader@3990ms --load 20ms --seeds 20 --fail-fast --impl raft.so
+does not compile|broken.c:1:|build broken.c -o broken.so
+^  mistake: |^Next, after a fix: |why TestFailAgree2B --seed 1 --impl raft.c --seconds 3600
+shrunk to|^again: |shrink TestFailAgree2B --seed 1 --impl raft.so --seconds 3600
+^Task [0-9]+ of|^Next: .* why |next --seeds 1 --impl raft.so
+^found: |^again: |search --impl raft.so
+^0 passed, 2 failed|replay: |sweep TestFailAgree2B raft.so --seeds 2 -o night
+^0 passed, 2 failed|replay: |merge night
+^  finding 1: |^Next, for finding 1: .* why |hunt --impl raft.so --seeds 1 --shrink-seconds 0'
+while IFS='|' read -r result next arguments; do
+    [ -n "$result" ] || continue
     last_screen "$result" "$next" "./lab $arguments"
 done <<<"$table"
 
@@ -49,7 +46,7 @@ others='appeal autograder batch bench cluster datadriven debug doctor explain fl
 others+=' mutants new play rubric selftest similar term version view'
 holds 'each command is in the table, or is known not to need it' diff \
     <("$lab" help | sed -n 's/^  \([a-z]*\)  .*/\1/p' | sort) \
-    <({ cut -d'|' -f4 <<<"$table" | cut -d' ' -f1 && tr ' ' '\n' <<<"$others"; } | grep . | sort)
+    <({ cut -d'|' -f3 <<<"$table" | cut -d' ' -f1 && tr ' ' '\n' <<<"$others"; } | grep . | sort)
 
 # ---- An unchanged skeleton is sent to its first task ----
 

@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/grade/retry.* tester/cli/cmd_grade.c course/handout/lab.mk
 # needs: mutants/raft/02-*.so
 #
 # At a lab's last task, make next begins with the test that failed last time. Only a whole
@@ -87,8 +85,6 @@ done
 echo '[]' >report.json
 rejects 'report.json is another kind of file' "${grade[@]}"
 rejects '--failed-first' "${grade[@]}" --out folder
-
-thorough || facts_exit
 
 climbs mapreduce mapreduce.c "$root/course/labs/mapreduce/solution/mapreduce.c"
 facts_end

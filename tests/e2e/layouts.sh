@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: tester/run/cage/compile* tester/run/cage/file_view.* tester/run/setup/building.c
-# covers: tests/support/layout.sh
-# thorough-needs: kit deps-clang
+# needs: kit deps-clang
 #
 # Wherever a system keeps its compiler, what compiles outside of the cage compiles in both cages,
 # and a source can read nothing that the staff keep beside that compiler. Root runs the
@@ -72,11 +69,10 @@ check_cage() {
     local suffix
     for suffix in c cpp; do
         expect 0 "compiled in a cage of $1" inside "$lab" build good.$suffix --std c11 -o x.so
-        [ $suffix = c ] || thorough || continue
         expect 1 'does not compile' inside "$lab" build thief.$suffix --std c11 -o x.so
         counted 'unreadable secrets' "$(grep -c 'Error: file not found' "$out")" ${#secrets[@]}
     done
-    ! thorough || expect 0 "compiled in a cage of $1" inside env CXX=clang++ "$lab" build good.cpp --race -o x.so
+    expect 0 "compiled in a cage of $1" inside env CXX=clang++ "$lab" build good.cpp --race -o x.so
 }
 
 # A handout, a hand-in in each language, and a batch of both.
@@ -108,9 +104,7 @@ for layout; do
     for cage in bubblewrap landlock; do
         use_cage $cage
         check_cage $cage
-        if exhaustive || { thorough && [ "$layout $cage" = 'module bubblewrap' ]; }; then
-            check_course
-        fi
+        ! in_turn 3 || check_course
     done
 done
 
@@ -130,7 +124,7 @@ expect 0 'compiled in a cage of landlock' inside "$lab" build good.c --std c11 -
 echo "#include \"$top/raft/raft.h\"" >thief.c
 expect 1 'Permission denied' inside "$lab" build thief.c --std c11 -o x.so --cage=weak
 
-neither() { "$top/tests/e2e/lacking.sh" landlock "$layout_sh" run "$layer" "${user[@]}" "$lab" "$@"; }
+neither() { "$top/tests/support/lacking.sh" landlock "$layout_sh" run "$layer" "${user[@]}" "$lab" "$@"; }
 expect 2 'does not work here' neither build good.c --std c11 -o x.so
 expect 2 'does not work here' neither test TestInitialElection2A --impl good.c --std c11
 expect 0 'compiled in no cage' neither build good.c --std c11 -o x.so --cage=weak

@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tools/kit labapi/test_entries.h tester/run/rubric/course* tests/data/abd
 # needs: kit
 #
 # Nothing private of a course reaches students. SEED=7 draws another course.
@@ -85,9 +83,7 @@ T
 # has_no_marker <folder>: neither in a file nor in its name.
 has_no_marker() { [ -d "$1" ] && ! { grep -raoFf markers "$1" || find "$1" | grep -Ff markers; }; }
 
-seeds=("${SEED:-1}")
-! exhaustive || seeds+=(2 3 4)
-for seed in "${seeds[@]}"; do
+for ((seed = ${SEED:-1}; seed < ${SEED:-1} + EFFORT; seed++)); do
     write_course
     rm -rf h a
     shows 0 'none is there' handout h --course c --machines native
@@ -118,8 +114,6 @@ has "^settings.gz/content has the course's key"
 has '^commented.txt has [0-9]+ % of labs/abd/solution/abd.c'
 has '^built is a compiled solution'
 has_no 'none is there'
-
-thorough || facts_exit
 
 # The search works wherever in a page of memory the public text ends.
 searches_every_size() {

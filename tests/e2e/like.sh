@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/cluster/scenario/like tester/cluster/scenario/format/like_steps.def tester/cluster/rounds/scripted.c tester/cluster/harness/message_faults.c
-# covers: tester/run/rubric/course_scenarios.c
 # needs: plain-kit
 #
 # Scenarios that are like a test of any lab (docs/scenario-reference.md). shrink_labs.sh has those that shrink writes.

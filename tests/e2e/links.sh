@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tester/cluster/scenario
-#
 # Scenarios with lasting links, single messages and changing members. Last line:
 # "N passed, N failed".
 set -u
@@ -34,8 +31,6 @@ scenario "$three" "${led[@]}" 'partition, "with": [1]' \
 shows 1 'server 0 leads, but committed no command within 3000 ms' run "$file"
 has 'server 2: up, cannot send to server 0 or 1,'
 shows 1 '^kept all 5 steps' shrink "$file" --seed 1 -j 1 -o "$scratch/shrunk.json"
-
-thorough || facts_exit
 
 scenario "$three" 'link, "from": 0, "to": 1, "state": "cut"' 'elect, "server": 0, "with": [1]'
 shows 3 'step 2: server 0 was not elected' run "$file"

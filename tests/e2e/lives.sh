@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-#
 # A crash loses everything, and plug-ins that would share state or break replay
 # are refused. Last line: "N passed, N failed".
 set -u

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: smoke
-# covers: tests/support/screens.sh tools/mk/screens.mk
-#
 # The comparison with stored screens, and make screens, on a script with two made-up
 # cases (tests/screens/README.md).
 set -u

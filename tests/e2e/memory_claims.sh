@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/diagnose/bad_memory.c tester/run/process/repeat.c sim/heap/fence.c sim/calls/malloc.c
-# covers: tests/data/verdicts
-#
 # A solution whose only bug is in its protocol is never accused of a memory error.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -44,19 +40,15 @@ has "$claim"
 # These runs use up the fences, and allocate blocks of zero bytes, which have none.
 is_cleared tests/data/verdicts/backs-up-short-calloc.patch TestBackup2B
 
-thorough || facts_exit
-
 is_cleared tests/data/verdicts/backs-up-short-cxx.patch TestBackup2B
-
-stride=4
-exhaustive && stride=1
 
 sample=0
 while read -r patch; do
+    in_turn 4 || continue
     is_cleared "$patch" "$(first_test "$patch")"
     sample=$((sample + 1))
 done < <(grep -lE '^Harm: (safety|progress|cost)' tests/mutants/{raft,kv,shardctrler,shardkv,services,fullraft,catalogue}/*.patch |
-    xargs grep -l '^Test:' | xargs grep -LE '^(Lab|Verdict):' | awk "NR % $stride == 0")
+    xargs grep -l '^Test:' | xargs grep -LE '^(Lab|Verdict):')
 fact "the sample has $sample mutants in C" $((sample < 40))
 
 # The zoo plants bugs of the compact Raft in a Raft in C++.

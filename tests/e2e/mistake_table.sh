@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# level: thorough
-# covers: course/labs/raft raftapi/lab_helpers.h tests/data/grown tester/labs/first_steps.c
-#
 # Each row of the Raft lab's table of common mistakes is true of a solution that has grown from
 # the skeleton: the first failure that "make next" shows breaks a rule that the row quotes.
 set -u

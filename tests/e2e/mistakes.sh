@@ -1,9 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/harness/mistakes.* tester/run/report tester/grade/losses.c tester/grade/class/teaching.c
-# covers: tester/grade/class/troubles.c tester/grade/class/outputs_page.c tester/debug/view tester/suite/hunt
-# covers: tests/support/mistake_views.py tests/support/class_pages.py tests/support/captions_in_sight.py
-# thorough-needs: deps-browser
+# needs: deps-browser
 #
 # If a failure has a diagnosed mistake, each of its views leads with it, and shows what it names.
 # SEED=N draws other bugs. Last line: "N passed, N failed".
@@ -21,11 +17,7 @@ holds 'each story that removes a rule belongs to one kind' \
 
 # ---- The terminal, a grade and its files ----
 
-if thorough; then
-    tally python3 -B tests/support/mistake_views.py "$seed" 0 4
-else
-    tally python3 -B tests/support/mistake_views.py "$seed" 1 0
-fi
+tally python3 -B tests/support/mistake_views.py "$seed" 0 4
 
 patch -so "$scratch/voter.c" tests/plugins/compact/raft.c tests/mutants/student/14-*.patch
 shows 1 '^a server voted for a candidate whose log .*: 2 tests fail' \
@@ -34,9 +26,7 @@ has '^  as TestFailAgree2B: a server voted for a candidate'
 
 # ---- The pages ----
 
-if ! thorough; then
-    tally python3 -B tests/support/class_pages.py "$lab"
-elif needs chromedriver 'the pages' && needs npm 'the pages'; then
+if needs chromedriver 'the pages' && needs npm 'the pages'; then
     holds 'axe-core is installed' tests/support/npm_install.sh "$scratch/axe"
     tally /usr/bin/python3 -B tests/support/class_pages.py "$lab" "$scratch/axe/node_modules/axe-core/axe.min.js"
     tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" 9

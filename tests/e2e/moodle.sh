@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: tester/grade/class/gradebook_file.* tester/grade/term/announce.*
-#
 # With a worksheet to import, a term names the rows that Moodle may skip. The worksheets are invented.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/grade/candidate.* tester/grade/worker.* tester/run/cage/compile.c course/autograder
 # needs: kit
 #
 # A fault of the machine leaves a correct submission without a score, rather than
@@ -9,7 +7,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 unset MAKEFLAGS MAKELEVEL
-lacking=$PWD/tests/e2e/lacking.sh
+lacking=$PWD/tests/support/lacking.sh
 home=$scratch/autograder
 terms=(TestInitialElection2A --seeds 1)
 mkdir -p "$home"/{source,submission,results}
@@ -40,8 +38,6 @@ mkdir "$damaged" && tools/manifest.sh handed-out | (cd build/include && xargs cp
 cp -r "$lab" build/gen/rubrics "$damaged" && damage "$damaged"
 lab=$damaged/raftlab shows 2 '1 not graded' batch "$home/submission" "${terms[@]}" --out "$scratch/none"
 expect 0 '^raft,not graded,,5,,' cat "$scratch/none/grades.csv"
-
-thorough || facts_exit
 
 lab=$damaged/raftlab shows 2 'absent\.h' grade "${terms[@]}" --impl "$home/submission" --out "$scratch/alone"
 json_has "$scratch/alone/report.json" '.status == "not graded" and (has("score") | not)'

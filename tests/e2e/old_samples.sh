@@ -1,13 +1,8 @@
 #!/usr/bin/env bash
-# group: platforms
-# level: thorough
-# covers: tests/releases/stored tests/support/release_samples.sh
-# covers: base lib/lincheck raftcore traft lib/hosts/cluster labapi raftapi sim/plugin* sim/image tester course/handout
-# covers: :!tester/labs :!tester/cluster/oracle :!tester/debug/diagnose :!tester/debug/variables :!**/*.md
 # needs: lib plain-kit stored-samples sample-plugins
 #
 # Opens the files of each release that the stage releases leaves out, and those of this version
-# once they are packed. A new source counts as a reader of stored files unless its folder is excluded above.
+# once they are packed.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -24,7 +19,7 @@ done
 counted 'other releases' $count $(($(find "$root/tests/releases/stored" -name '*.tar.xz' | wc -l) - 2))
 
 # The test data may know a release that this checkout does not.
-if thorough && [ -n "$outside" ]; then
+if [ -n "$outside" ]; then
     for release in "$outside"/*/; do
         [ -d "$stored/$(basename "$release")" ] || open_samples "$release"
     done

@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/run/intake tester/cli/cmd_choose.c course/handout/lab.mk tests/support/litter.py
-# thorough-needs: plain-kit
+# needs: plain-kit
 #
 # make, --impl, the playground and a grade all compile the same files (docs/submissions.md).
 set -u
@@ -60,7 +58,6 @@ expect 2 '^raft.c:.* error: ' at copied
 rm 'copied/raft - Copy.c'
 shows 1 '^raft.c:.* error: ' grade TestInitialElection2A --seeds 1 --impl copied --report broken.json
 json_has broken.json '.score == 0 and .intake.compiled == ["raft.c"]'
-thorough || facts_exit
 
 mv copied/{raft,node}.c
 expect 2 '^node.c:.* error: ' at copied
@@ -105,8 +102,7 @@ fi
 # ---- More litter, in both kinds of folder ----
 
 "$lab" handout handout --labs 'raft kvraft' --machines native >/dev/null || exit 2
-seeds=8
-! exhaustive || seeds=60
+seeds=$((8 * EFFORT))
 for folder in fresh handout; do
     for name in raft kvraft; do
         tally "$litter" "$lab" $folder $name $seeds

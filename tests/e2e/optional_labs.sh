@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# level: thorough
-# covers: course/labs labapi tools/mutants
 # needs: plain-kit stored-samples
 #
 # The labs that use only labapi/. The reference earns all points and the skeleton none.
@@ -17,8 +14,7 @@ echo '{"format": "raftlab-course/1", "secret": "a secret of this test",
        "labs": {"mapreduce": {"safety_cap": 0.5}}}' >"$course/course.json"
 
 # Under the policy "mixed", ten seeds in a row cover all of its schedulers.
-seeds=()
-exhaustive || seeds=(--seeds 10)
+seeds=(--seeds $((10 * EFFORT)))
 cases=0
 for name in $(tools/manifest.sh labapi); do
     folder=course/labs/$name
@@ -87,7 +83,10 @@ shows 1 'phases.*completed' why TestMRStragglers --seed 1 --course "$course" --i
 has_no 'not shown'
 
 # Each mechanical mutant of a reference is killed, or harmless.json says why it is harmless.
-for name in $(! exhaustive || tools/manifest.sh labapi); do
-    shows 0 'killed' mutants --lab "$name"
+# Each unit of effort tries twelve lines, from the middle of the first source.
+for name in $(tools/manifest.sh labapi); do
+    sources=("course/labs/$name"/solution/*.c)
+    first=$(($(wc -l <"${sources[0]}") / 2))
+    shows 0 'killed' mutants --lab "$name" "${sources[0]##*/}:$first-$((first + 12 * EFFORT - 1))"
 done
 facts_end

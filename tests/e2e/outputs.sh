@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# guards: data
-# covers: tester/cli tester/util/outputs.* tester/util/file_kind.* tester/util/files.* tester/run/setup/file_kinds.*
-# covers: tester/debug/shrink/shrunk_files.* tester/suite/sweep/sweep_folder.c tests/support/drawn_outputs.py
 # needs: mutants/raft/01-*.so
 #
 # No command replaces one of its inputs, or a file of another kind than it writes, and a copy
@@ -15,8 +11,7 @@ umask 022
 root=$PWD stock=$scratch/stock
 buggy=(--impl "$root"/build/plain/mutants/raft/01-*.so)
 
-draws=3
-! thorough || draws=100
+draws=$((20 * EFFORT))
 for law in repeats complete kinds unnamed inputs streams stories; do
     tally python3 tests/support/drawn_outputs.py "$lab" "$scratch" $law "${SEED:-1}" $draws
 done

@@ -1,9 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: labapi/test_answers.h labapi/test_traffic.h labapi/test_convergence.h labrpc/links.c tests/data/relay
-# covers: tester/cluster/harness/labapi_answers.c tester/cluster/harness/labapi_traffic.c tester/cluster/harness/labapi_convergence.c
-# covers: tester/debug/follow/explain_spread.c course/labs/gossip
 # needs: plain-kit
 #
 # A course's test can set deadlines and measure traffic, and a failure of gossip is explained.

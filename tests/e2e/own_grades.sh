@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/run/judge/traffic.c tester/grade/cap.c tester/util/checked_json.h tester/cli/cmd_task.c
-# covers: tester/cli/own_tables.c tools/kit/own.sh course/labs/paxos course/new-lab tests/data/abd
-# thorough-needs: plain-kit
+# needs: plain-kit
 #
 # In labs on labapi/, servers that share memory are listed, and the safety cap cannot get lost.
 # shellcheck disable=SC1112 # the curly apostrophes are expected output
@@ -23,8 +20,6 @@ json_has one/report.json '.score == .max_score and .provisional == null and .une
 expect 1 ':0$' grep -rcE 'share memory|unexplained' one/student
 shows 0 '^part peers +55 of' "${peers[@]}"
 has_no 'share memory'
-
-thorough || facts_exit
 
 mkdir -p class/{shared,packed}
 cp "$cases/shared/paxos.c" class/shared

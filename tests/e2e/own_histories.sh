@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: labapi/test_history.h tester/cluster/harness/labapi_history.c lib/lincheck/anomaly_text.c
-# covers: tests/data/histories lib/lincheck/explain.c
 # needs: plain-kit
 #
 # A course's test can record a history of each model of lincheck, and a violation is told

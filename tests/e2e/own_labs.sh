@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: labapi course/new-lab tools/kit tester/cluster/harness/own* tests/data/own
 # needs: plain-kit
 #
 # A course's own tests and labs (docs/own-labs.md), whose example is course/new-lab.
@@ -18,8 +16,6 @@ holds 'a course is made' "$lab" new --course fresh
 shows 0 'now one of the labs' new --lab sample fresh
 shows 0 '^1 passed, 0 failed' test sample --course fresh
 shows 1 '^  breaks "sample tickets rise": ' test sample --course fresh --impl fresh/labs/sample/sample.c
-
-thorough || facts_exit
 
 # ---- Tests of the built-in labs ----
 

@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tools/mutants tester/cli/cmd_mutants.c course/new-lab
 # needs: plain-kit
 #
 # raftlab mutants --lab (docs/own-labs.md), on the template with a few more lines.
@@ -44,8 +42,6 @@ first=$(entry spare 'n += n < 7;' less-or-equal)
 echo "[$first]" >$folder/harmless.json
 shows 1 ', 1 survived, 1 recorded as harmless' "${mutants[@]}"
 has_no 'in spare$'
-
-thorough || facts_exit
 
 # The entries outlast moved lines, and both files may come from Windows.
 echo "[$first $(entry spare 'n += n<7;' less-or-equal ', "nth": 2')]" | iconv -t UTF-16 >$folder/harmless.json

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: labapi base/language.h raftapi/cxx tools/kit tester/labs/registry.c tester/cli/own_tables.c
-# covers: tester/run/rubric tester/run/report/rules* tester/run/setup
 # needs: plain-kit stored-samples
-# thorough-needs: deps-clang
+# needs: deps-clang
 #
 # A user's names win over ours (docs/courses.md). The names come from this build,
 # so each name that a later version adds is tried as well.
@@ -128,8 +125,6 @@ mkdir both && cp raft.c two/labs/sample/solution/sample.c "$root/course/labs/pax
 shows 0 '^1 passed' test TestInitialElection2A --course two --impl both
 shows 0 'states' search --course two --impl both --states 20
 holds 'which did not build that lab' test "$(find cache -name sample.so)" = ''
-
-thorough || facts_exit
 
 shows 0 'runs' hunt --course two --impl both --seeds 1 --out hunted
 shows 0 '^part 2A +([0-9]+) of +\1' grade 2A --course two --lab raft --impl both --seeds 1

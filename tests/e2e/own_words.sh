@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: sim/calls/process.c sim/title.h tester/cluster/harness/steps.def
 # needs: plain-kit
 #
 # A message names what the solution did, and not how the tester imitates it.

@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/debug/view tester/debug/playground tools/playground.py tests/support/page_facts.py
-# covers: tests/support/play_captions.py
 # needs: deps-browser mutants/raft/05-*.so mutants/raft/09-*.so mutants/raft/10-*.so mutants/kv/09-*.so
 # needs: mutants/student/07-*.so mutants/student/08-*.so mutants/student/09-*.so mutants/student/10-*.so
 # needs: mutants/student/11-*.so mutants/student/12-*.so mutants/student/14-*.so mutants/student/24-*.so

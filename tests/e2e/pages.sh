@@ -1,11 +1,8 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/view tester/debug/why tester/cli/cmd_view.c tester/grade/case_picture.c
-# covers: tests/support/one_explanation.py tests/support/layouts.py tests/support/in_sight.js
-# thorough-needs: deps-browser plain-kit
+# needs: deps-browser plain-kit
 #
 # A page says what the terminal says, hides nothing, and offers only commands that work
-# for its reader. The cases in a browser are in the thorough form.
+# for its reader.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -23,12 +20,10 @@ plant() { patch -so "$2" "$root/tests/plugins/compact/raft.c" "$root/tests/mutan
 # member <page> <name>: prints that member of the page's run.
 member() { sed -n '/^<script id="data"/,/^<\/script>/{//!p}' "$1" | jq -r ".runs[0].$2 // empty"; }
 
-# in_browser <script> <count> <count of the exhaustive form>
+# in_browser <script> <count>
 in_browser() {
     needs chromedriver 'what the pages show' || return
-    local count=$2
-    ! exhaustive || count=$3
-    tally /usr/bin/python3 -B "$root/tests/support/$1" "$lab" "${SEED:-1}" "$count"
+    tally /usr/bin/python3 -B "$root/tests/support/$1" "$lab" "${SEED:-1}" $(($2 * EFFORT))
 }
 
 # grade_for <feedback> <file>: grades two tests that one mistake fails, and a search.
@@ -51,7 +46,6 @@ the_commands_of_a_view_work_where_it_was_drawn() {
 
     shows 0 '^picture: ' view run.tape --impl away/raft.c
     expect 1 'the same run as on the tape' sh -c "$(member run.html again)"
-    thorough || return
     expect 1 '^picture: shrunk.html' sh -c "$(member run.html shrink)"
 }
 
@@ -69,14 +63,12 @@ a_case_has_the_explanation_and_no_path_of_the_grader() {
 }
 
 a_test_without_pictures_reveals_none() {
-    thorough || return
     plant 14 raft.c
     grade_for message raft.c
     holds 'the student gets no page' test -z "$(find raft/student -name '*.html')"
 }
 
 the_commands_of_a_case_work_in_a_handout() {
-    thorough || return
     unset MAKEFLAGS MAKELEVEL
     plant 14 raft.c
     grade_for picture raft.c
@@ -95,7 +87,6 @@ the_commands_of_a_case_work_in_a_handout() {
 }
 
 the_page_of_a_history_has_clients_and_no_heartbeats() {
-    thorough || return
     needs chromium 'the page of a history' || return
     shows 1 not-linearizable lincheck "$root/tests/data/histories/txn-torn-read-bad.edn" --html history.html
     "$root/tools/browser.sh" --dump-dom "file://$case_folder/history.html" 2>/dev/null | sed '/<style>/,$d' >"$out"
@@ -106,13 +97,11 @@ the_page_of_a_history_has_clients_and_no_heartbeats() {
 }
 
 the_picture_of_why_opens_with_its_screen() {
-    thorough || return
-    in_browser one_explanation.py 6 100
+    in_browser one_explanation.py 6
 }
 
 nothing_covers_or_hides_anything() {
-    thorough || return
-    in_browser layouts.py 1 20
+    in_browser layouts.py 1
 }
 
 run_cases "$@"

@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: sim/fatal.c sim/run.c sim/backtrace.c
 # needs: build/lib/libraftlab-sim.a build/lib/libraftlab-base.a
 #
 # A program on the plain libraries (docs/install.md) never dies in silence.

@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/debug/diagnose course/DEBUGGING.md course/labs/raft course/labs/kvraft/lab.json
-#
 # A failure says only what is true and helpful, in words that a learner knows.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

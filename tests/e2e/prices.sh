@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tester/cluster/harness/lower_labs.* tester/cluster/harness/clients/reconfigure.*
-# covers: sim/race/layers.* tools/mutants/prices.py tests/data/stacks
-#
 # A flaw is priced in its own lab (docs/grading.md): in a lab above, it costs points only by
 # that lab's rules, and is otherwise a warning. make prices measures every mutant.
 set -u
@@ -53,11 +49,6 @@ shows 0 'data race in lab raft.*W114' "${racy[@]}"
 has 'data race in lab shardctrler'
 races shardkv.c on_Access
 shows 1 'data race: .* in on_Access' "${racy[@]}"
-
-thorough || {
-    tally $prices --each 1 --seed 2 raft/shardctrler kvsrv1/lock views/replicas peers/store
-    facts_exit_because 'the short form tries one mutant of each pair of labs'
-}
 
 shows 1 'data race: .* in on_Order' test TestCtrlerBasic "${racy[@]:2}"
 shows 1 'data race: ' test TestFigure8Unreliable2C "${racy[@]:2}"

@@ -1,10 +1,7 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/harness/settings.h tester/cluster/tape/settings_table.c tester/run/report/print_replay.c
-# covers: tester/run/setup/last_failure.c tester/run/setup/taped.c tester/grade/losses.c tester/suite/fresh.c
 # needs: compact.so
-# thorough-needs: mutants/raft/01-*.so mutants/raft/13-*.so mutants/schedule/role-checked-earlier.so
-# thorough-needs: race/start-appends-without-lock.so
+# needs: mutants/raft/01-*.so mutants/raft/13-*.so mutants/schedule/role-checked-earlier.so
+# needs: race/start-appends-without-lock.so
 #
 # On unchanged code, each command that raftlab prints for a failure breaks the same rule.
 # Each setting of a run has a case whose failure depends on that setting.
@@ -79,8 +76,6 @@ repeats 'a function is missing' raftlab grade "${missing[@]}"
 expect 1 "$rule" raftlab grade "${missing[@]}" --verify
 remembers "$built/compact.so"
 follow 'raftlab why'
-
-thorough || facts_exit
 
 # ---- The other settings ----
 

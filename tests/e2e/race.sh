@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: sanitizers
-# covers: sim/race tests/mutants/race tests/plugins/race
-# needs: race/get-state-*.so
-# thorough-needs: race/*.so build/clang/race/*.so build/clang/raft-race.so
+# needs: race/*.so build/clang/race/*.so build/clang/raft-race.so
 #
 # Data races in whole Rafts: those planted in the reference (patches in
 # tests/mutants/race, built instrumented by gcc and by clang) are found at the first
@@ -11,7 +8,7 @@
 # seeds (1). Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
-seeds=${1:-1}
+seeds=${1:-${EFFORT:-1}}
 parts=(2A 2B 2C 2D)
 . tests/support/facts.sh
 
@@ -54,22 +51,21 @@ refused() {
     return 1
 }
 
-variants=(plain) policies=(random)
-! thorough || variants+=(clang) policies+=(fifo pct)
+variants=(plain clang) policies=(random fifo pct)
 for variant in "${variants[@]}"; do
     holds "get-state, $variant" found \
         build/"$variant"/race/get-state-without-lock.so raft_get_state
-    ! thorough || holds "append, $variant" found \
+    holds "append, $variant" found \
         build/"$variant"/race/start-appends-without-lock.so \
         '\(log_\|raft_start\|make_room\|encode\)'
-    ! thorough || holds "flag, $variant" found \
+    holds "flag, $variant" found \
         build/"$variant"/race/double-checked-flag.so on_RequestVote
     for policy in "${policies[@]}"; do
         holds "reference, $variant, $policy" clean "$seeds" \
             --policy "$policy" --impl build/"$variant"/raft-race.so
     done
 done
-! thorough || holds verify clean 1 --verify
+holds verify clean 1 --verify
 
 # Without --race an instrumented plug-in is like any other.
 holds 'instrumented, not watched' ./raftlab test 2A \
@@ -77,8 +73,6 @@ holds 'instrumented, not watched' ./raftlab test 2A \
 
 holds 'not instrumented' refused 'flags --race' \
     ./raftlab test 2A --race --impl build/plain/raft.so
-
-thorough || facts_exit
 
 # The flags that are printed make a plug-in that can be watched; without
 # them the sanitizer's library is linked by gcc, and refused.

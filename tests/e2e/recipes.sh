@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: smoke
-# level: thorough
-# covers: CONTRIBUTING.md
-#
 # Follows the recipes of CONTRIBUTING.md for a lab test and for an option, with the
 # code that they show, in a copy of the checkout.
 set -u

@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: labapi/test_failures.h labapi/test_goals.h tester/cluster/harness/labapi_failures.c tester/cluster/harness/labapi_goals.c
-# covers: tester/cluster/scenario/like/like_effects.c tester/suite/hunt tests/data/recovery
 # needs: plain-kit
 #
 # The limit on failures holds in rounds, scenarios and shrinking, and a hunt says what it has tried.

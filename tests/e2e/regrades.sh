@@ -1,10 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# guards: grades data
-# covers: tester/cli/batch_* tester/cli/cmd_batch.c tester/grade/earlier.*
-# covers: tester/grade/class/results.* tester/grade/class/out_folder.c
-# covers: tester/grade/kept_rubric.* tester/grade/class/new_terms.* tests/releases/stored
-# thorough-needs: stored-samples
+# needs: stored-samples
 #
 # A batch remembers its terms and its results (docs/deadlines.md, "Regrading").
 set -u
@@ -52,8 +47,6 @@ edit '.labs.kvraft = {} | .labs.raft.parts["2B"].tests += [{test: "TestRPCBytes2
 shows 0 '' batch --again grades --rubric "$kept"
 holds 'the report is the one that was published' cmp published.json $report
 expect 1 '^0$' grep -c . <(grep -rlF --exclude-dir=programs -e "$secret" -e '"secret"' grades)
-
-thorough || facts_exit
 
 appeal=(appeal published.json --batch grades)
 shows 0 '' batch --again grades

@@ -1,9 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/grade/remarks.* tester/grade/class/review.* tester/grade/class/outputs*
-# covers: tester/grade/term/identity.* tester/grade/class/records.c tester/grade/class/summary.c
-#
 # The terminal, index.html and grades.csv show the same remarks of a batch, and
 # students receive none of them.
 set -u

@@ -1,9 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/diagnose tester/debug/variables tester/debug/view/forms.c tester/run/report
-# covers: tester/suite/closing.c tester/cli/cmd_why.c tester/cli/cmd_debug.c tester/cli/cmd_explain.c
-# covers: course/handout/lab.mk tools/gdb tests/data/reports
-#
 # What a learner reads after one mistake in a working solution (tests/data/reports): it fits on
 # a screen, leads to the mistake, and says nothing misleading. Last line: "N passed, N failed".
 # shellcheck disable=SC2016 # reports quote names in backticks, and gdb has variables
@@ -50,8 +45,6 @@ has_no 'mistake|not checked'
 plant a2
 expect 2 '^fail +TestManyElections2A .* mutex left locked in on_AppendEntries \(raft.c:95\)' student 2A SEEDS=5
 ends 'make why'
-
-thorough || facts_exit
 
 expect 2 'your variables at' student 2A SEEDS=5 ARGS='--verbose --json all.json'
 json_has all.json '[.. | .cause? | strings] | unique == ["mutex left locked in on_AppendEntries (raft.c:95) (E807)"]'

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tests/e2e/designs.sh
 # needs: pulling.so raftcore-queued.so
 #
-# The short form of make designs. In each lab, one correct design earns all points of a
+# A sample of make designs. In each lab, one correct design earns all points of a
 # judged grade at one seed. It is the reference only if the lab has no other.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -20,7 +18,7 @@ pattern=$(IFS='|' && echo "^(${designs[*]})\$")
 # The grades stay there for whoever reads a failure, but none may count for a later run.
 export DESIGNS_OUT=build/check/right_designs.grades
 rm -rf $DESIGNS_OUT
-JOBS=1 ARGS='--seeds 1' tally tests/e2e/designs.sh 1 "$pattern"
+JOBS=1 ARGS='--seeds 1' tally tests/support/designs.sh 1 "$pattern"
 
 rubrics=(course/labs/*/rubric.json)
 counted labs "$(grep -cE '^(not )?ok ' "$out")" ${#rubrics[@]}

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tester/cluster/harness/rotation.c tester/cluster/scenario/format/rotated.c tester/cluster/rounds/chase.c course/labs/*/rubric.json
-# covers: tester/labs/shard_roles.* tester/labs/traveller.c
 # needs: mutants/fullraft/01-*.so mutants/raft/06-*.so
 #
 # A bug is caught whichever server it favours, from any first seed, and a correct solution
@@ -87,7 +84,6 @@ passes_all_roles() {
     json_has "$scratch/roles.json" ".passed == $((30 * $#))"
 }
 passes_all_roles TestPhasesChange TestPhasesDelete
-thorough || facts_exit
 
 grep -lE '\b(MOVING|HOME|AWAY|moving_key|(shard|group)_in_role)\(' tester/labs/*.c >"$scratch/files"
 mapfile -t tests < <(jq -r --rawfile files "$scratch/files" '.[] | select(.file | inside($files)).name' "$scratch/tests.json")

@@ -1,9 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: labapi/test_rounds.h labapi/test_all_rounds.h tester/cluster/rounds tester/cluster/harness/stale.c
-# covers: tester/cluster/harness/long_wait.c tester/cluster/harness/message_faults.c tests/data/episodes/rounds.c
-# covers: tests/data/episodes/stalls.c tests/data/episodes/probe.c
 # needs: plain-kit mutants/right/ticker-catches-up.so
 #
 # Rounds of every kind keep their limits, tapes repeat them, and they are fair to a ticker

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# guards: grades
-# covers: tester/grade/* tester/run/rubric tester/cli/cmd_rubric.c
 # needs: mutants/raft/01-*.so mutants/raft/07-*.so
 #
 # Gates, the safety cap, the check for races and the Raft below a service: each
@@ -37,8 +34,6 @@ json_has "$report" '[.losses[] | .code, .points_lost, .tests] == ["E101", 50, 2]
 scores 90 "$capped"
 json_has "$scratch/result/results.json" \
     '.score == 90 and (.output | test("next: make why TEST=TestStrictVoteNotDurable SEED=1"))'
-
-thorough || facts_exit
 
 hash=$(jq .rubric_hash "$report")
 scores 90 "$("$lab" rubric --expand "$rubric")"

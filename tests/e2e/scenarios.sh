@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/scenario tester/cli/cmd_run.c
 # needs: mutants/raft/03-*.so mutants/raft/06-*.so
 #
 # raftlab run: scenario files that somebody wrote, found or broke. One line for

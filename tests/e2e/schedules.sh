@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tests/mutants/schedule
 # needs: mutants/raft/03-*.so
-# thorough-needs: mutants/schedule/role-*.so mutants/schedule/sleep-*.so
-# thorough-needs: mutants/schedule/snapshot-in-*.so race/start-*.so race/get-state-*.so
+# needs: mutants/schedule/role-*.so mutants/schedule/sleep-*.so
+# needs: mutants/schedule/snapshot-in-*.so race/start-*.so race/get-state-*.so
 #
 # Policies and --every-access, as a user sees them: they accuse no right Raft, each run
 # can be repeated, and they find what docs/faults.md says they are for.
@@ -17,7 +15,6 @@ install=TestSnapshotInstall2D
 
 for how in '--policy pos' '--policy surw' '--policy stall-long' --every-access \
     '--policy surw --every-access'; do
-    thorough || [ "$how" = '--policy stall-long' ] || continue
     read -ra with <<<"$how"
     expect 0 ' 0 failed' ./raftlab test 2A 2B TestOnePartition3A "${with[@]}"
     expect 0 ' 0 failed' ./raftlab test TestRejoin2B "${with[@]}" --verify
@@ -30,8 +27,6 @@ done
 # Long stalls excuse no broken rule, nor a cluster that stays stuck after them.
 expect 1 'replay: .* --policy stall-long' ./raftlab test TestFailNoAgree2B --seeds 3 \
     --policy stall-long --impl build/plain/mutants/raft/03-commits-one-replica-short.so
-
-thorough || facts_exit
 
 # Windows that last no virtual time open at the seeds of grade.
 for name in snapshot-in-its-own-thread sleep-in-place-of-a-wait; do

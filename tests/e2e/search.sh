@@ -1,11 +1,9 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/search tester/cli/cmd_search.c tester/debug/README.md
 # needs: mutants/raft/02-*.so mutants/raft/03-*.so
-# thorough-needs: mutants/raft/01-*.so mutants/raft/07-*.so mutants/kv/06-*.so
-# thorough-needs: mutants/kv/08-*.so mutants/student/08-*.so mutants/raft/04-*.so
-# thorough-needs: mutants/raft/05-*.so mutants/raft/13-*.so mutants/kv/01-*.so
-# thorough-needs: mutants/kv/07-*.so mutants/student/07-*.so mutants/student/11-*.so
+# needs: mutants/raft/01-*.so mutants/raft/07-*.so mutants/kv/06-*.so
+# needs: mutants/kv/08-*.so mutants/student/08-*.so mutants/raft/04-*.so
+# needs: mutants/raft/05-*.so mutants/raft/13-*.so mutants/kv/01-*.so
+# needs: mutants/kv/07-*.so mutants/student/07-*.so mutants/student/11-*.so
 #
 # raftlab search: finds the planted bugs that tester/debug/README.md lists, in as many
 # steps, and nothing in right Rafts. One line for each fact; last line "N
@@ -26,7 +24,6 @@ rows() {
             print $2 "|" $3 "|" $4 "|" $6 }' tester/debug/README.md
 }
 while IFS='|' read -r patch options steps judged; do
-    thorough || [ "$judged" -le 40 ] || continue
     # shellcheck disable=SC2086 # several words
     shows 1 "^$judged steps judged" search $options -o "$scratch/found.json" \
         --impl "$build/mutants/$patch.so"
@@ -44,21 +41,17 @@ fact "some of them were searched" $((passed == 1))
 
 # ---- Right Rafts -------------------------------------------------------------
 
-if thorough; then
-    for impl in raft raftcore; do
-        shows 0 '^nothing found: the schedules of up to 4 steps' \
-            search --depth 4 --impl "$build/$impl.so"
-    done
-    shows 0 '^nothing found: the schedules of up to 3 steps' \
-        search --depth 3 --messages
-    has '^steps tried: elect, stand, lead, submit, release, restart; left out: crash, crash_at, snapshot, append, get; no reply to a leader is held$'
-    shows 0 '^nothing found: the schedules of up to 3 steps' \
-        search --depth 3 --only elect,lead,append,get
-fi
+for impl in raft raftcore; do
+    shows 0 '^nothing found: the schedules of up to 4 steps' \
+        search --depth 4 --impl "$build/$impl.so"
+done
+shows 0 '^nothing found: the schedules of up to 3 steps' \
+    search --depth 3 --messages
+has '^steps tried: elect, stand, lead, submit, release, restart; left out: crash, crash_at, snapshot, append, get; no reply to a leader is held$'
+shows 0 '^nothing found: the schedules of up to 3 steps' \
+    search --depth 3 --only elect,lead,append,get
 shows 0 '^nothing found in the schedules of up to [23] steps, and in some of' \
     search --states 300
-
-thorough || facts_exit
 
 shows 0 '^ *nothing found in the schedules' grade search --lab raft --search 300 \
     --json "$scratch/report.json"

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: tools/kit/autograder.sh tester/grade/feedback.* tester/grade/formats.* tester/grade/hidden_parts.*
-# covers: tester/run/setup/privacy.* tester/util/new_file.*
 # needs: kit mutants/raft/01-*.so
 #
 # Neither a student's feedback nor a tape gives away the staff's seeds, tests or parts.
@@ -47,7 +44,6 @@ an_autograder_has_seeds_of_its_own() {
     holds 'each has two seeds that no other has' \
         test "$(seeds_of {2A,batch/reports/ada,staff/grades/2A/reports/ada}/report.json | wc -l)" = 6
 
-    thorough || return
     preview 2B
     holds 'the next deadline has another' test "$(seeds_of {2A,2B}/report.json | wc -l)" = 3
     mv 2A first && rm -r made-2A zip-2A

@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/debug/diagnose tester/run/report tester/suite/closing.c tester/cluster/harness/clients
-# covers: tester/cluster/harness/steps.c tests/data/learner
 # needs: plain-kit
 #
 # What a learner reads after one mistake in a service. Last line: "N passed, N failed".

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: course/labs/shardctrler course/labs/shardkv tests/mutants/shardkv
-# covers: tests/plugins/shards
 # needs: mutants/shardkv/01-*.so
-# thorough-needs: mutants/shardkv/17-*.so mutants/raft/03-*.so pulling.so
+# needs: mutants/shardkv/17-*.so mutants/raft/03-*.so pulling.so
 #
 # The labs of docs/labs.md: two right services pass, and groups work in logs,
 # tapes and scenarios. Last line: "N passed, N failed".
@@ -15,8 +12,6 @@ example=examples/move-a-shard.json
 shows 0 'shard 7 is given to group 2' run $example
 shows 1 'linearizability: key "k"' run $example \
     --impl build/plain/mutants/shardkv/01-shard-arrives-empty.so
-
-thorough || facts_exit
 
 shows 0 '^32 passed' test shardctrler shardkv -j 1
 ! grep -qi 'warning\|orderly end' "$out"

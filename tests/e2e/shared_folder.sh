@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: tester/run/cage/compile* tester/run/cage/private_copy.* tester/run/setup/building.c
-# covers: tester/run/setup/checkup.* tester/cli/cmd_doctor.c tests/e2e/shared_folder.c
-# thorough-needs: kit
+# needs: kit
 #
 # Sources, headers and grades in a folder that Docker Desktop shares with a container. There
 # are no namespaces, and a Landlock rule for such a file grants nothing.
@@ -25,7 +22,7 @@ desktop() {
     if [ -n "$real" ]; then
         "$@"
     else
-        "$root/tests/e2e/lacking.sh" --shared . "$@"
+        "$root/tests/support/lacking.sh" --shared . "$@"
     fi
 }
 
@@ -40,11 +37,9 @@ json_has "$scratch/grades/reports/one/report.json" \
 # The folder of the copy must not be shared. This also shows that the imitation works.
 if [ -z "$real" ]; then
     mkdir "$scratch/tmp"
-    shared_tmp=(env TMPDIR="$scratch/tmp" tests/e2e/lacking.sh --shared "$scratch/tmp" "$lab")
+    shared_tmp=(env TMPDIR="$scratch/tmp" tests/support/lacking.sh --shared "$scratch/tmp" "$lab")
     expect 2 TMPDIR "${shared_tmp[@]}" build "$good" -o "$scratch/none.so"
 fi
-
-thorough || facts_exit
 
 if [ -z "$real" ]; then
     expect 1 '^missing +build .*TMPDIR' "${shared_tmp[@]}" doctor --cage=weak

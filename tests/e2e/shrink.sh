@@ -1,12 +1,9 @@
 #!/usr/bin/env bash
-# group: tools
 # sanitized: yes
-# covers: tester/debug/shrink tester/debug/search tester/suite/second_runs.* tester/suite/stories.*
-# covers: tester/cli/cmd_shrink.c tester/cli/cmd_why.c
 # needs: mutants/raft/01-*.so
-# thorough-needs: mutants/raft/03-*.so mutants/kv/01-*.so mutants/kv/06-*.so
-# thorough-needs: mutants/kv/12-*.so mutants/kv/14-*.so mutants/student/22-*.so
-# thorough-needs: mutants/student/12-*.so race/get-state-*.so
+# needs: mutants/raft/03-*.so mutants/kv/01-*.so mutants/kv/06-*.so
+# needs: mutants/kv/12-*.so mutants/kv/14-*.so mutants/student/22-*.so
+# needs: mutants/student/12-*.so race/get-state-*.so
 #
 # raftlab shrink and why, and the stories of test, grade and replay (docs/finding-bugs.md).
 set -u
@@ -49,8 +46,6 @@ shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
 # ---- Why ----
 shows 1 '^  the mistake became visible in .*handle_vote_request' \
     why TestRejoin2B --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
-
-thorough || facts_exit
 
 shows 1 'becomes leader of term [0-9]+ without the entry' \
     why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose

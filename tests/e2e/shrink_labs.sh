@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/debug/shrink tester/cluster/tape tester/cluster/harness/message_faults.c
-# covers: tester/cluster/scenario/like tester/cluster/scenario/format/like_steps.def tester/cluster/rounds/scripted.c tester/cluster/rounds/operations.c tester/cluster/harness/labapi_calls.c
 # needs: mutants/raft/01-*.so mutants/kv/01-*.so mutants/kv/12-*.so
 # needs: mutants/shardkv/01-*.so mutants/shardkv/05-*.so mutants/shardkv/12-*.so
 # needs: mutants/shardkv/08-*.so mutants/shardkv/33-*.so mutants/shardkv/34-*.so mutants/services/27-*.so

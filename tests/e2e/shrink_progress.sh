@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/debug/shrink/actions.c tester/cluster/scenario/steered/premise.c
-# covers: tester/cluster/calls tester/cluster/harness/clients
 # needs: mutants/services/10-*.so mutants/services/45-*.so mutants/kv/10-*.so
 #
 # A call that hangs shrinks in every lab, and the result spares the reference (docs/finding-bugs.md).

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/grade/similar tester/cli/cmd_similar.c
-#
 # raftlab similar finds a copy in disguise, and takes neither the skeleton nor
 # idioms nor independent Rafts for one. Last line: "N passed, N failed".
 set -u

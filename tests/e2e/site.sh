@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
-# group: smoke
-# covers: **/*.md tools/site tests/support/site_pages.py
-# thorough-needs: deps-site deps-browser
+# needs: deps-site deps-browser
 #
-# No link of the manual is broken, and with THOROUGH=1 its site works from files alone.
+# No link of the manual is broken, and its site works from files alone.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -53,8 +51,6 @@ find ./*.md docs course examples raftcore tester -name '*.md' -exec awk '
     /^ *(```|~~~)/ { fenced = !fenced }
     { last = $0 }' {} + >"$out"
 fact 'each block in a list is indented by four spaces' $(($(wc -l <"$out") != 0))
-
-thorough || facts_exit
 
 site=$PWD/build/site
 expect 0 'index.html$' make -s -o deps -o raftlab site

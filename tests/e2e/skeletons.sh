@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tools/kit course/handout/lab.mk tester/run/rubric tester/cli/cmd_build.c tester/cli/cmd_handout.c
 # needs: plain-kit
 #
 # A check that did not run has not passed: a handout grades its skeletons and objects to
@@ -80,8 +78,6 @@ shows 2 '^sample: the skeleton earns 40 of 100 points \(second 40\) with all see
 has '^    "given_parts": \["sample/second"\]$'
 has_no 'none is there'
 holds 'nothing is written' test ! -e h
-
-thorough || facts_exit
 
 course '"given": ["sample/other.c"]'
 shows 0 '^sample: the skeleton earns 40 of 100 points \(second 40\) with one seed$' "${handout[@]}"

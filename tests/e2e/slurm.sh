@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/suite/sweep tester/cli/cmd_sweep.c
-#
 # Tests the Slurm driver against stand-ins for Slurm's commands, with limits and
 # job states that are hard to arrange in the real cluster of sweep_drivers.sh.
 set -u

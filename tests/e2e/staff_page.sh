@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tester/grade/class/teaching.c tester/grade/class/outputs_page.c tester/grade/class/html.c
-# covers: tests/support/staff_page.py
 # needs: deps-browser
 #
 # The pages of a class say nothing false about unusual classes, and can be used on a phone.

@@ -1,25 +1,20 @@
 #!/usr/bin/env bash
-# group: labs
-# level: thorough
-# covers: tests/stages course/labs course/stages
 # needs: plain-kit
 #
 # Takes each staged solution the way that a student's goes: handout,
 # make PART, make handin, and grade. tests/stages/expected.txt has the points.
 # Usage: tests/e2e/stages.sh [LAB...]; SEEDS=20 grades with more seeds.
-# The default is two labs at one seed, or with THOROUGH=1 all labs at up to five.
-# A mix of seeds hides a policy under which wrong code passes. So the stages and skeletons
-# of those two labs, or with EXHAUSTIVE=1 of all, are also tried under each policy alone.
+# A mix of seeds hides a policy under which wrong code passes. So the stages of two small labs,
+# and with more effort of others, are also tried under each policy alone.
 # KIT names a handout that already has these labs.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 # Under the policy "mixed", seeds 4 to 8 select one policy each.
-thorough || : "${SEEDS:=1}"
 seeds=(--seed 4 --seeds "${SEEDS:-5}")
 others=random,fifo,pct,pos,surw,stall
-small_labs=(0-warmup lock) finished=0
+finished=0 others_tried=0
 unset MAKEFLAGS MAKELEVEL CC SEEDS
 kit=$scratch/handout
 report=$scratch/report.json
@@ -71,9 +66,9 @@ matches() {
 # earns <lab> <all points> <no points>. The judge only guards against forged
 # passes, and costs much, so it sees only finished solutions.
 earns() {
-    local judge=() mixed=${THOROUGH-} seeds=("${seeds[@]}")
-    # In CI, the finished solutions take turns at the five policies.
-    if [ "$3" = - ] && ! tries_each_policy "$1"; then
+    local judge=() mixed=1 seeds=("${seeds[@]}")
+    # The finished solutions take turns at the five policies.
+    if [[ $3 == - && -z $each_policy ]]; then
         mixed='' seeds=(--seed $((4 + finished++ % 5)) --seeds 1)
     fi
     [ "$3" = - ] || judge=(--no-judge)
@@ -111,9 +106,6 @@ never_passes() {
         is_true ".passed == 0 and .failed + .not_applicable == 6 * ${#tests[@]}" "$scratch/sweep/report.json"
 }
 
-# tries_each_policy <lab>
-tries_each_policy() { ! thorough || exhaustive || [[ " ${small_labs[*]} " == *" $1 "* ]]; }
-
 # earns_alone <lab> <all points> <no points>
 earns_alone() {
     local long=() short=()
@@ -121,10 +113,10 @@ earns_alone() {
     # need more time, because they abandon a test only after 120 s.
     [ "$2" != - ] || long=(--time-limit 200) short=(--time-limit 30)
     builds "$1" >"$scratch/built" && earns_under stall-long "$@" "${long[@]}" || return
-    tries_each_policy "$1" || return 0
+    [ -n "$each_policy" ] || return 0
     if [ "$3" != - ]; then
         never_passes "$2" "$3" "${short[@]}"
-    elif thorough; then # earns has seen all tests pass under the other four policies
+    else # earns has seen all tests pass under the other four policies
         earns_under fifo "$@" && earns_under surw "$@"
     fi
 }
@@ -138,7 +130,6 @@ is_covered() {
     done
 }
 
-thorough || [ $# != 0 ] || set -- "${small_labs[@]}"
 mapfile -t built_in < <("$lab" labs --json | jq -r '.[] | select(.built_in).name' | LC_ALL=C sort)
 [ $# != 0 ] || set -- "${built_in[@]}"
 labs=$(for name in "${@##*/}"; do echo "$name $(setting "$name" NEEDS)"; done | xargs -n 1 | sort -u | xargs)
@@ -150,13 +141,15 @@ fi || facts_exit
 mv "$kit" "$scratch/untouched" || exit 2
 for name in "${@##*/}"; do
     rm -rf "$kit" && cp -a "$scratch/untouched" "$kit" || exit 2
+    each_policy=''
+    if [[ $name == 0-warmup || $name == lock ]] || ((others_tried++ < 3 * (EFFORT - 1))); then each_policy=yes; fi
     holds "$name has a solution for each part" is_covered "$name"
     holds "$name: the skeleton is handed in" at_home "$name" skeleton - &&
         holds "and earns nothing" earns_alone "$name" - rest
     while read -r _ stage goal all none; do
         holds "$name $stage: make $goal, make handin" at_home "$name" "$stage" "$goal" &&
             holds "$name $stage earns $all, and loses $none" earns "$name" "$all" "$none" &&
-            tries_each_policy "$name" &&
+            [ -n "$each_policy" ] &&
             holds "and so it does under each policy alone" earns_alone "$name" "$all" "$none"
     done < <(rows | grep "^$name ")
 done

@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: smoke
-# level: quick
 # checks: The README's first commands for each use work.
-# covers: README.md
 # needs: plain-kit
 #
 # Types the commands of each of the README's starts, as they stand there.

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tester/debug/playground/recordings.json tests/data/designs
 # needs: mutants/right/one-way-*.so
-# thorough-needs: compact.so mutants/right/hidden-no-op.so mutants/raft/03-*.so mutants/raft/05-*.so
+# needs: compact.so mutants/right/hidden-no-op.so mutants/raft/03-*.so mutants/raft/05-*.so
 #
 # Steering assumes only the contract: directed tests, the search, shrink and the
 # playground's stories work on Rafts that look unlike ours, and say so if they do not.
@@ -33,8 +31,6 @@ for design in one-way-votes one-way-pre-vote; do
 done
 planted own-vote-lost
 shows 1 'election safety' test TestStrictOwnVote --impl "$scratch/own-vote-lost.so"
-
-thorough || facts_exit
 
 # A Raft that never saves its snapshots does not pass a test that relies on one.
 shows 3 'server 0 did not save a snapshot within 10 s' test TestStrictOldSnapshot \

@@ -1,11 +1,9 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/playground tester/debug/view tools/stories.py tools/playground.py tests/support/story_*.py
-# thorough-needs: deps-browser mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/06-*.so
-# thorough-needs: mutants/raft/08-*.so mutants/raft/10-*.so
+# needs: deps-browser mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/06-*.so
+# needs: mutants/raft/08-*.so mutants/raft/10-*.so
 #
 # Each claim of a story's caption is a fact that the page checks, and each fact on the screen
-# holds in the run. The thorough form plays all lectures in Chromium, recorded and live.
+# holds in the run. All lectures are played in Chromium, recorded and live.
 # Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -13,8 +11,6 @@ cd "$(dirname "$0")/../.." || exit 2
 root=$PWD
 
 tally python3 -B tests/support/story_claims.py "$lab"
-
-thorough || facts_exit
 
 holds 'the stories can be recorded' make -s -o raftlab stories RECORDINGS="$scratch/recordings.json"
 holds 'the recordings are current; to renew them: make stories' \

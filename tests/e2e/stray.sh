@@ -1,9 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: sim/heap sim/calls/malloc.c sim/fatal.c sim/run.c tests/plugins/stray
-# covers: tester/debug/diagnose/diagnosis.c tester/debug/diagnose/bad_memory.c
-# covers: tester/suite/second_runs.c tester/grade/exam.c tester/cli/cmd_task.c
-# thorough-needs: mutants/causes/311-applier-increments-after.so
+# needs: mutants/causes/311-applier-increments-after.so
 #
 # A memory bug of a plug-in never damages raftlab: whatever it writes or frees near
 # its blocks, the run is as it would have been, or fails with a memory error.
@@ -12,8 +8,7 @@
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
-cc=${CC:-cc} seeds=400
-! thorough || seeds=1200
+cc=${CC:-cc} seeds=$((400 * EFFORT))
 read -ra flags <<<"$("$lab" flags)"
 "$cc" "${flags[@]}" -Draft_make=inner_make -c -o "$scratch/inner.o" tests/plugins/compact/raft.c
 
@@ -40,8 +35,6 @@ for said in 'frees an address that is not its own' 'resizes an address that is n
     'read before the beginning or beyond the end' 'written before the beginning'; do
     json_has "$scratch/both.json" "any(.what // \"\" | contains(\"$said\"))"
 done
-
-thorough || facts_exit
 
 # This Raft reads log[-1], which fails all four tests for the same reason.
 reader=(--impl build/plain/mutants/causes/311-applier-increments-after.so)

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: course/handout tools/gdb tester/cli/cmd_debug.c tester/cli/cmd_task.c
-#
 # What a student meets with an unfinished Raft: the picture, make why, the summary,
 # gdb, and the files for an editor.
 # shellcheck disable=SC2016 # gdb has variables, too
@@ -55,8 +52,6 @@ plant ''
 expect 2 '^3 passed, 1 failed, [0-9]+ not run' student race
 has 'make race PART=2A$'
 expect 0 '^3 passed, 0 failed$' student race PART=2A
-
-thorough || facts_exit
 
 plant 's/rf->votes > rf->count \/ 2/rf->votes >= rf->count/'
 expect 0 'there must be a leader' picture TEST=TestReElection2A

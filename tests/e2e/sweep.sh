@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/suite/sweep tester/cli/cmd_sweep.c tester/cli/cmd_merge.c
-# covers: tests/support/sweep_*.sh
 # needs: mutants/raft/03-*.so plugins/missing.so plugins/segfault.so
 #
 # raftlab sweep and raftlab merge, with the local driver; sweep_drivers.sh tests the
@@ -105,8 +102,6 @@ for file in bin/kvraft.so plugins/0.so bin/raftlab; do
     lab=$s/run-shard shows 1 "but the sweep began with .* as $file" 600 0
 done
 shows 2 'bin/raftlab has the hash' sweep -o "$s"
-
-thorough || facts_exit
 
 # ---- Faults -------------------------------------------------------------------
 

@@ -1,16 +1,10 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: tests/e2e/switch.c
 # needs: build/switch/native-asm build/switch/native-ucontext
-# thorough-needs: build/switch/aarch64-asm build/switch/aarch64-ucontext deps-qemu-user
-# thorough-needs: deps-gdb-multiarch
 #
 # The context switch on this machine and on aarch64 (by qemu-user), each in
 # assembly and by ucontext: all must print the same hash, and gdb must see the
-# frames of a parked fiber. Usage:
-# tests/e2e/switch.sh; "make aarch64" builds the programs. What cannot be built or
-# run here is left out, with a line that says so. Last line: "N passed, N
-# failed".
+# frames of a parked fiber. Usage: tests/e2e/switch.sh [aarch64]; without that
+# argument, only this machine is tried. Last line: "N passed, N failed".
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -29,12 +23,11 @@ try() {
 for kind in asm ucontext; do
     try "$(uname -m), $kind" "build/switch/native-$kind"
 done
-for kind in asm ucontext; do
-    program=build/switch/aarch64-$kind
-    if thorough && needs "$program" && needs qemu-aarch64; then
-        try "aarch64, $kind" qemu-aarch64 "$program"
-    fi
-done
+if [ "${1-}" = aarch64 ]; then
+    for kind in asm ucontext; do
+        try "aarch64, $kind" qemu-aarch64 "build/switch/aarch64-$kind"
+    done
+fi
 
 # What tools/gdb/raftlab.py makes of a parked fiber: all of its frames.
 cat >"$scratch/look" <<'END'
@@ -63,7 +56,7 @@ if needs gdb "fibers in gdb" 2; then
         look "$kind" "build/switch/native-$kind" gdb -ex 'starti'
     done
 fi
-if thorough && needs build/switch/aarch64-asm && needs gdb-multiarch; then
+if [ "${1-}" = aarch64 ]; then
     qemu-aarch64 -g "$scratch/qemu" build/switch/aarch64-asm >/dev/null 2>&1 &
     qemu=$!
     while [ ! -S "$scratch/qemu" ] && kill -0 $qemu 2>/dev/null; do

@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: platforms
-# level: quick
 # checks: A solution can include this system's headers when it is graded.
-# covers: tester/run/cage/compile*
 #
 # A solution may include the usual headers of C and POSIX. The compiler's cage shows only a few
 # folders of the system, and distributions differ in where they keep these headers.

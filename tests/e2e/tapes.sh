@@ -1,6 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/tape
 # needs: mutants/raft/03-*.so
 #
 # Tapes: recorded runs, played without the code of their tests, and damaged

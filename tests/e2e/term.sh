@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: tests/data/term* tests/support/course.py docs/instructor.md
 # needs: lib kit optimized build/share/man build/share/completion
-# thorough-needs: deps-browser
+# needs: deps-browser
 #
 # Plays a term with the commands of docs/instructor.md: three deadlines, three platforms,
 # extensions, a regrade and appeals. tests/data/term*.txt have the students and scores.
@@ -95,8 +92,6 @@ holds 'an excuse needs no upload' grep -q 'Teak, Tia.*excused in the grade book'
 holds 'the scores for 2A' "$course" check_book canvas.csv staff/grades/2A/gradebook.csv 'Lab 2A (8)' 3 10
 expect 0 '^left out: design.pdf' "$course" show staff/grades/2A/feedback.zip 'nutmegnia_114_9*_feedback.txt'
 expect 0 '^Raft: 10 of 10' "$course" show staff/grades/2A/feedback.zip 'cedarcy_103_9*_feedback.zip' feedback.txt
-
-thorough || facts_exit
 
 # ---- The autograder. tests/e2e/autograder.sh runs its scripts as the platforms do. ----
 

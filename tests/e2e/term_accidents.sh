@@ -1,9 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# guards: grades
 # sanitized: yes
-# covers: tester/grade/term tester/cli/cmd_term.c tester/grade/class tester/grade/inventory.*
-# covers: tester/grade/earlier.* tester/grade/case_picture.* tests/support/term_accidents.py tests/support/small_term.sh
 #
 # A term never takes an accident for a decision (docs/deadlines.md). Each stop here is followed by
 # what its message advises. tests/support/term_accidents.py has the law.
@@ -42,9 +38,7 @@ as_after_an_upgrade() {
 }
 
 any_accident_leaves_the_scores_or_stops_the_term() {
-    local count=60
-    ! exhaustive || count=600
-    tally "${obedient[@]}" "$root/tests/support/term_accidents.py" "$lab" staff "$scratch/first" $count
+    tally "${obedient[@]}" "$root/tests/support/term_accidents.py" "$lab" staff "$scratch/first" $((60 * EFFORT))
 }
 
 # ---- What has vanished ----

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# guards: data
-# covers: tester/grade/term tests/releases/terms tests/support/published_totals.py
 # needs: stored-samples
 #
 # A term that 0.10 began keeps the totals that it has published (docs/compatibility.md).
@@ -28,7 +25,6 @@ has_row() { expect 0 "^$1.\$" cat staff/grades/term.csv; }
 
 drawn_terms_keep_their_published_totals() {
     local term count=0 terms=("$scratch"/drawn/*)
-    thorough || terms=("${terms[@]:0:2}")
     for term in "${terms[@]}"; do
         enter "$term"
         shows 0 '^2A is converted' term staff
@@ -41,7 +37,6 @@ drawn_terms_keep_their_published_totals() {
         tally "$root/tests/support/published_totals.py" grades staff/grades
         count=$((count + 1))
     done
-    thorough || return
     counted terms $count 20
 }
 
@@ -78,7 +73,6 @@ the_conversion_leaves_what_the_release_reads() {
 }
 
 no_later_deadline_scores_a_converted_test_again() {
-    thorough || return
     recorded
     jq '.labs.raft.parts |= (del(.races) | .["2C"] = {deadline: "2027-03-01 23:59"})' staff/course.json >edited && mv edited staff/course.json
     mkdir staff/uploads/2C && "$root/tests/stages/cut.sh" raft 2C >staff/uploads/2C/ada.c

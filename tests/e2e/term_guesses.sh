@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# guards: grades
-# covers: tester/grade/term tester/grade/class tester/run/rubric tester/util/advice.*
-#
 # A term stops where a guess could change a grade, but only at deadlines that it has graded so from
 # the start (docs/deadlines.md). facts.sh checks each term's messages for options that it lacks.
 set -u
@@ -96,7 +92,6 @@ a_deadline_needs_a_penalty() {
 }
 
 a_penalty_may_stand_in_a_part_or_in_a_rubric_file() {
-    thorough || return
     hand_in 2A/cy.c && put 2A/times.csv name,submitted 'cy,2027-02-02 10:00'
     echo '{"seeds": 1, "parts": [
         {"name": "2A", "deadline": "2027-02-01 23:59", "tests": [{"test": "TestInitialElection2A", "points": 20}]},
@@ -123,7 +118,6 @@ a_deadline_without_seconds_includes_its_last_minute() {
 }
 
 the_last_minute_outlasts_an_upgrade() {
-    thorough || return
     due && hand_in 2A/cy.c && put 2A/times.csv name,submitted cy,2027-02-02T23:59:20
     grades 2A 18
     pin 2A
@@ -139,7 +133,6 @@ the_last_minute_outlasts_an_upgrade() {
 }
 
 an_offset_that_contradicts_the_zone_is_still_noticed() {
-    thorough || return
     due && settle '.labs.raft.parts["2A"].deadline = "2027-02-01T23:59-05:00"'
     hand_in 2A/cy.c && put 2A/times.csv name,submitted 'cy,on time'
     shows 0 'the deadline 2027-02-01T23:59-05:00 is ' term staff
@@ -188,7 +181,6 @@ our_own_scores_and_excuses_do_not_stop() {
 }
 
 moodles_column_is_no_guess() {
-    thorough || return
     hand_in '2A/Cy Cedar_1_assignsubmission_file/raft.c'
     put 2A/book.csv 'Identifier,Full name,Status,Grade' 'Participant 1,Cy Cedar,Submitted for grading,7'
     grades 2A 20
@@ -219,7 +211,6 @@ a_later_download_may_land_in_an_earlier_folder() {
 }
 
 one_section_may_be_the_repeated_download() {
-    thorough || return
     hand_in 2A/one/cedarcy_105_900_raft.c && hand_in 2A/two/dogwooddi_106_901_raft.c
     hand_in 2B/one/cedarcy_105_902_raft.c && cp -R staff/uploads/2A/two staff/uploads/2B
     shows 2 '2B/two holds only uploads that were handed in for 2A' term staff
@@ -227,14 +218,12 @@ one_section_may_be_the_repeated_download() {
 }
 
 the_same_code_may_be_handed_in_again() {
-    thorough || return
     hand_in 2A/all/cedarcy_105_900_raft.c && hand_in 2B/all/cedarcy_105_901_raft.c
     hand_in 2A/di.c && hand_in 2B/di.c
     grades 2B '30 30'
 }
 
 plain_files_repeat_only_if_all_of_them_do() {
-    thorough || return
     hand_in 2A/cy.c && hand_in 2A/di.c
     grades 2A '20 20'
     cp -R staff/uploads/2A staff/uploads/2B
@@ -255,7 +244,6 @@ services() {
 }
 
 a_service_needs_its_own_raft_until_the_course_decides() {
-    thorough || return
     services cy di eve
     ends=2 grades kvraft '30 refused refused'
     has '^for the staff: di has no score: .*without a Raft of its own.*"reference_raft"'
@@ -271,7 +259,6 @@ a_service_needs_its_own_raft_until_the_course_decides() {
 }
 
 a_course_may_decide_by_its_files_or_its_labs() {
-    thorough || return
     services di && settle '.labs.kvraft.files = ["kvraft.c"]'
     grades kvraft 30
     settle 'del(.labs.kvraft.files)'
@@ -281,7 +268,6 @@ a_course_may_decide_by_its_files_or_its_labs() {
 }
 
 a_refused_service_does_not_lend_its_time_to_new_code() {
-    thorough || return
     services di
     ends=2 grades kvraft refused
     echo 'int more;' >>staff/uploads/kvraft/di/kvraft.c
@@ -291,7 +277,6 @@ a_refused_service_does_not_lend_its_time_to_new_code() {
 # ---- Earlier grades ----
 
 a_deadline_that_was_graded_before_keeps_its_guesses() {
-    thorough || return
     hand_in 2A/all/cedarcy_105_900_raft.c && hand_in 2B/all/cedarcy_105_901_raft.c && services di
     ends=2 grades kvraft refused
     json_has staff/record/2A/deadline.json .is_strict
@@ -307,7 +292,6 @@ a_deadline_that_was_graded_before_keeps_its_guesses() {
 }
 
 a_batch_keeps_its_guesses() {
-    thorough || return
     due && settle 'del(.labs.raft.late_penalty)'
     hand_in 2A/cy.c && printf '%s\n' name,submitted cy,2027-02-01T23:59:20 'Nobody,on time' >times.csv
     shows 0 ' 0 of 20 +graded +cy' batch staff/uploads/2A 2A --course staff --submitted times.csv --out grades

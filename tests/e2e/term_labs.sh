@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: course/handout tools/kit tester/cli/cmd_gather.c tester/cli/cmd_build.c tests/data/abd
 # needs: kit
 #
 # The same term for Raft and for a course's own lab: handout, hand-in, autograder, batch,

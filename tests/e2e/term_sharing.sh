@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/grade/term tester/cli/cmd_term.c tester/run/setup/course_start.* tests/support/small_term.sh
-#
 # Two assistants share a course through a group, a network drive or git (docs/instructor.md).
 set -u
 cd "$(dirname "$0")/../.." || exit 2

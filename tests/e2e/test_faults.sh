@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: labapi tools/kit sim/fatal.c tester/cluster/harness/own* tester/run/process/ruling.c tester/run/process/test_fault.c
 # needs: kit
 #
 # A fault in a course's test names its line and costs the student nothing, but a solution
@@ -42,8 +39,6 @@ raft abd|Role|body|(void)lab_role(c, 0, 0)|lab_role.. needs a role
 raft abd|NoLoad|body|kv_load_start(c, NULL, 1)|the load is NULL
 abd|Kind|body|call_server(c, 0, Other, &(struct nothing){0}, &(struct nothing){0})|call_server.. cannot send other.Other
 abd|Loop|handler|while (!nowhere) {}|4 s of CPU time
-T
-    ! exhaustive || cat <<'T'
 raft|Loop|body|while (!nowhere) {}|4 s of CPU time
 raft|Busy|helper|for (;;) sleep_ms(0)|no end after 100 million
 T

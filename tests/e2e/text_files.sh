@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/run/rubric tester/grade/class/table.*
-#
 # Each file that users type gives the same result however an editor saved it, and
 # a file past its format's limit is refused in one sentence, even with little memory.
 set -u
@@ -56,8 +53,6 @@ sed -i 's/terms/\\n/' "$scratch/rubric.json"
 shows 2 'parts.0..name: must be at most 64 bytes' rubric "$scratch/rubric.json"
 shows 2 'the file is empty; a rubric is' rubric /dev/null
 refuses_more '1 MiB' json rubric
-
-thorough || facts_exit
 
 same_in_each_form tester/labs/scenarios/TestStrictOwnVote.json 0 '1 passed' run
 refuses_more '256 KiB' json run

@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/cluster/scenario tester/debug/shrink tester/cli/cmd_run.c tester/cli/fault_options.c labrpc/fate.c
-# covers: tests/data/incidents tests/support/drawn_steps.py
-# thorough-needs: zoo mutants/raft/01-*.so
+# needs: zoo mutants/raft/01-*.so
 #
 # A timed scenario can tell any incident, and shrink leaves only the steps of it that are needed.
 set -u
@@ -107,14 +104,12 @@ plant noleader kvraft1 bad
 shows 1 E501 run --lab kvraft1 --partition leader@2s-4s --pause leader@5s-7s --crash leader@8s-9s --seeds 100 --fail-fast \
     --no-diagnosis --impl bad
 
-thorough || facts_exit
-
 shows 1 '^shrunk to [1-4] steps .*each is needed' shrink --seconds 3600
 json_has shrunk.json '[.steps[].do] | index("outage") == null'
 shows 1 E501 run shrunk.json --impl bad --fail-fast --no-diagnosis
 shows 1 '^none of your [1-4] steps can be removed' shrink --seconds 3600 -o again.json
 
-tally "$root/tests/support/drawn_steps.py" "$lab" needed 1 "$(exhaustive && echo 12 || echo 3)" \
+tally "$root/tests/support/drawn_steps.py" "$lab" needed 1 $((3 * EFFORT)) \
     "$root"/build/plain/mutants/raft/01-*.so
 
 plant lease full clock
@@ -141,6 +136,6 @@ done < <(grep -v '^#' "$cases/stories.txt")
 counted incidents $told 12
 
 designs=("$root"/build/plain/zoo/*.so)
-tally "$root/tests/support/drawn_steps.py" "$lab" fair 3 "$(exhaustive && echo 20 || echo 4)" fullraft kvraft kvraft1
+tally "$root/tests/support/drawn_steps.py" "$lab" fair 3 $((4 * EFFORT)) fullraft kvraft kvraft1
 tally "$root/tests/support/drawn_steps.py" "$lab" fair 3 1 "${designs[@]/#/raft:}"
 facts_end

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: platforms
-# covers: tools/toolchain.sh tools/kit/needs_compiler.sh tools/kit/is_current.sh
-#
-# With an old compiler, each job that needs a new one stops at once with one message. The thorough
-# form follows that message, which needs micromamba and the network, and tries the new compiler.
+# With an old compiler, each job that needs a new one stops at once with one message. This script
+# follows that message, which needs micromamba and the network, and tries the new compiler.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
@@ -39,7 +36,6 @@ mkdir "$scratch/bin" && ln -s -t "$scratch/bin" "$(type -P bash)" "$(type -P dir
 expect 2 '^ +tar .* bin/micromamba$' env PATH="$scratch/bin" tools/kit/needs_compiler.sh gcc
 expect 2 'micromamba is not in PATH' env PATH="$scratch/bin" tools/toolchain.sh "$scratch/none"
 
-thorough || facts_exit
 needs micromamba 'the compiler of tools/toolchain.sh' || facts_exit
 
 # ---- Another GCC 16 would hide these faults ----

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: raftapi/traits.h tests/data/traits
-#
 # Traits (docs/hunt.md): three safe designs that the contract rules out pass
 # once they declare themselves, but in a grade only if the rubric agrees.
 # Last line: "N passed, N failed".
@@ -27,8 +24,6 @@ shows 1 'only voters are elected' test "${learners[@]}" --traits RAFT_NO_JOINT -
 has 'replay .* --traits RAFT_NO_JOINT'
 shows 1 'only voters are elected' replay
 shows 1 'the same run as on the tape' replay "$scratch/tape" --impl "$scratch/learners.so"
-
-thorough || facts_exit
 
 build single no-joint RAFT_NO_JOINT
 build one no-joint RAFT_ONE_CHANGE

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/suite/suite.c tester/run/report/results.c tester/grade/sheet.c tester/grade/cap.c
-# covers: tester/grade/print_sheet.c lib/lincheck/search.c
 # needs: plain-kit mutants/raft/03-*.so
 #
 # A run that a check cannot decide is no failure, and an interrupted grade has no score
@@ -52,8 +49,6 @@ course=(--course staff --lab abd -j 1)
 rubric TestSometimes 3
 shows 0 '^total +10 of +10 ' grade "${course[@]}" --no-judge
 json_has report.json '.replaced == 1 and .provisional == null'
-
-thorough || facts_exit
 
 shows 1 '^0 passed, 0 failed, 1 not judged$' test TestSometimes --seed 3 "${course[@]}"
 has 'the search gave up'

@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/variables tests/data/variables
-# thorough-needs: compact.so deps-clang
+# needs: compact.so deps-clang
 #
 # A failure in the solution's own variables (docs/variables.md): the three views and the
 # data of pictures are right, and nothing is shown that must not be, or that another run
@@ -76,8 +74,6 @@ shows 1 "^[> .]+$(line_of 'int stored = 0;') \| +int stored = 0;$" "${why[@]}" -
 has_no $'\033'
 shows 1 '^lines are not shown for a compiled plug-in' why "${failing[@]}" --seconds 3600 --impl ./plain.so --server 2
 has '^  saved.log_count +1 +2 +2$'
-
-thorough || facts_exit
 
 # ---- Types whose values are easy to get wrong
 # shown <compiler> <source in tests/data/variables> <options...>: the rows of the struct

@@ -1,9 +1,6 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tests/data/verdicts tester/run/process/explain.c tester/labs/background.c
-# covers: tester/cluster/scenario/steered/catch_up.c tester/cluster/harness/clients/clients.c
 # needs: mutants/kv/11-*.so
-# thorough-needs: mutants/services/72-*.so
+# needs: mutants/services/72-*.so
 #
 # A verdict names the right place, call and caller.
 set -u
@@ -35,8 +32,6 @@ shows 1 'the same run as on the tape' replay "$scratch/5.tape" "${sticks[@]}"
 shows 0 '^1 passed' run "$data/clerk-5.json" --judge
 
 rejects 'choose it with --lab shardkv1' list shardkv shardkv1
-
-thorough || facts_exit
 
 # The test waits for a write, which begins with a get. A controller has waited longer.
 shows 1 'breaks "a call returns": shardkv1_get of clerk [0-9]+ ' test TestPhasesChange --impl "$mutants"/services/72-*.so

@@ -1,12 +1,10 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/view tester/cli/cmd_view.c tests/support/page_check.js
 # needs: mutants/raft/06-*.so
-# thorough-needs: mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/07-*.so
-# thorough-needs: mutants/raft/11-*.so mutants/kv/06-*.so mutants/student/31-*.so
-# thorough-needs: mutants/shardkv/18-*.so mutants/shardkv/12-*.so mutants/kv/01-*.so deps-browser
-# thorough-needs: mutants/kv/09-*.so mutants/services/01-*.so mutants/services/09-*.so
-# thorough-needs: mutants/services/48-*.so mutants/shardctrler/08-*.so mutants/raft/03-*.so
+# needs: mutants/raft/01-*.so mutants/raft/05-*.so mutants/raft/07-*.so
+# needs: mutants/raft/11-*.so mutants/kv/06-*.so mutants/student/31-*.so
+# needs: mutants/shardkv/18-*.so mutants/shardkv/12-*.so mutants/kv/01-*.so deps-browser
+# needs: mutants/kv/09-*.so mutants/services/01-*.so mutants/services/09-*.so
+# needs: mutants/services/48-*.so mutants/shardctrler/08-*.so mutants/raft/03-*.so
 #
 # Pages and exports say what their tapes say. Needs jq; the facts about what a
 # page shows need Chromium. Last line: "N passed, N failed".
@@ -32,8 +30,6 @@ count() {
 # Without its mistake, this page opens at the end of the run; mistakes.sh has the other case.
 draw eight run TestStrictFigure8 --impl ./old.so --no-diagnosis
 shows 2 'is an input of this command' view eight.tape -o ./eight.tape
-
-thorough || facts_exit
 
 ln -s "$root"/build/plain/mutants/raft/01-*.so logs.so
 ln -s "$root"/build/plain/mutants/raft/05-*.so unsaved.so

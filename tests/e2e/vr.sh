@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# level: thorough
-# covers: examples/vr course/new-protocol/Makefile labrpc/labrpc.c labapi/protocol.h
 # needs: plain-kit
 #
 # Viewstamped Replication has the two bugs of examples/vr/README.md, and only with their switches.

@@ -1,15 +1,11 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/why tester/debug/follow tester/debug/diagnose/commits.c tester/debug/diagnose/traffic.c
-# covers: tests/screens/why tests/support/why.sh tests/support/why_keeps.py tests/data/why
-#
 # `why` keeps what the failure has said, and explains a false belief instead of its last
 # use (docs/variables.md). SEED=N draws other mutants for the laws.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 
-if thorough; then drawn=12; else drawn=3; fi
+drawn=$((3 * EFFORT))
 tally env PROGRAM="$lab" python3 -B tests/support/why_keeps.py "${SEED:-1}" $drawn
 
 . tests/support/screens.sh
@@ -73,8 +69,6 @@ explain TestStepHeartbeats --seed 1
 has 'also found: mutex held over a call: server0/aeThread'
 has 'ticker waits for a mutex held by server0/aeThread'
 screen_is why/raft-holds-mutex-over-call
-
-thorough || facts_exit
 
 # ---- The record is found without its name, without reports, and behind a copy
 

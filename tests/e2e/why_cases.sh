@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/why tester/debug/follow tester/cli/cmd_why.c tests/data/why
-# covers: tests/screens/why tests/support/why.sh
-#
 # `why` marks only what it can prove, and spends its rows in a fixed order
 # (docs/variables.md). The bugs of tests/data/why/ are no textbook mistakes, and most of
 # them leave nothing to mark. follow.sh has a case for each kind of explanation.
@@ -50,8 +46,6 @@ quotes 'persister_save_end('
 has 'saved_bytes is 0'
 marks_only 0
 screen_is why/gossip-save-overwrites-log
-
-thorough || facts_exit
 
 plant_in_design shardkv ready-too-early tests/designs/raft.c
 explain TestShardBacklog --seed 1 --policy mixed

@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: raftapi/lab_helpers.h tester/debug/follow tester/debug/why tester/run/process/explain.c
-#
 # `why` tells the same story, and quotes the same lines, whether a Raft locks by hand and calls
 # GROUP_START, or uses LAB_LOCKED and LAB_THREAD_START.
 set -u
@@ -39,7 +36,6 @@ is_explained_alike() {
 a_broken_rule_is_explained_alike() {
     is_explained_alike 's/^        rf->saved.voted_for = args->candidate_id;//' TestStrictSimultaneousVotes \
         'if \(args->term == rf->saved.current_term'
-    thorough || return
     is_explained_alike 's/ && job->args.term == rf->saved.current_term\) \{/) {/' \
         TestStrictStaleAppendReply 'rf->match_index\[p\] = m;'
     is_explained_alike 's/if \(args->leader_commit > [a-zA-Z_>-]*/if (false/' TestBasicAgree2B
@@ -49,13 +45,11 @@ a_broken_rule_is_explained_alike() {
 }
 
 a_deadlock_is_explained_alike() {
-    thorough || return
     is_explained_alike '/^static void aeThread/,/^}/{/mutex_lock/d; s/^    if \(!call_/    pthread_mutex_lock(\&rf->mu);\n&/}' \
         TestStepHeartbeats 'while \(timer_wait'
 }
 
 a_crash_is_explained_alike() {
-    thorough || return
     is_explained_alike 's/^    checkTerm\(rf, reply.term\);/    LIST_AT(rf->saved.log, 7).term++;/' \
         TestInitialElection2A 'LIST_AT'
 }

@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/why tester/debug/follow tester/debug/diagnose/parties.c tester/labs/old_copies.c
-# covers: tests/screens/why tests/support/why.sh tests/data/why
-#
 # `why` starts from the party that has failed to act, and takes its hints only from
 # comparable runs (docs/variables.md).
 set -u
@@ -48,8 +44,6 @@ quotes 'if (rf->applying)'
 quotes 'rf->applying = true;'
 has_no 'in ticker\('
 screen_is why/raft-silent-while-applying
-
-thorough || facts_exit
 
 # The former leader wins the election that its silence has caused.
 plant_patch why/backs-off-from-follower tests/designs/raft.c

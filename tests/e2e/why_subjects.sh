@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/debug/why tester/debug/follow tester/debug/variables tester/debug/diagnose
-# covers: tests/screens/why tests/support/why.sh tests/data/why
-#
 # `why` starts from what a failure names, says nothing false, and contrasts a stuck run
 # with passing ones (docs/variables.md).
 set -u
@@ -71,8 +67,6 @@ has_no ' passing'
 # The new condition goes one way, the loop two, and the test for the server itself one.
 shows 1 ' 4 in stand_for_election\(\), raft.c' "${stuck[@]}" --branches
 shows 2 'leave out' "${stuck[@]}" --branches --var votes
-
-thorough || facts_exit
 
 # ---- The call, the size or the server that a rule names
 

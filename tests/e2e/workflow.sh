@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: smoke
-# covers: examples/hostkit/workflow.yml examples/hostkit/Makefile course/new-protocol/workflow.yml
-# covers: tools/kit/is_current.sh tools/kit/systems.sh
-#
 # Checks those parts of the workflows for users that need no GitHub runner.
 set -u
 cd "$(dirname "$0")/../.." || exit 2

@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tests/mutants/writes tests/data/writes
-# thorough-needs: raftcore-queued.so
+# needs: raftcore-queued.so
 #
 # Writes that end later, or fail (docs/hosting.md): correct Rafts pass, and the mutants
 # in tests/mutants/writes/ are found. Last line: "N passed, N failed".
@@ -21,8 +19,6 @@ build ignores writes/01
 shows 1 '^  breaks "no commit without a majority"' "${swarm[@]}" --seeds 20 --fail-fast --impl "$scratch/ignores.so"
 has '^  not checked: the saved state, because the Raft queues its writes'
 shows 0 "$all_pass" "${swarm[@]}" --seeds 3 --judge --impl "$scratch/right.so"
-
-thorough || facts_exit
 
 build stands writes/02
 shows 1 'in write_snapshot' "${swarm[@]}" --seeds 20 --fail-fast --impl "$scratch/stands.so"

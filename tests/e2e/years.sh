@@ -1,7 +1,4 @@
 #!/usr/bin/env bash
-# group: tools
-# covers: tester/labs/years.c docs/labs.md
-#
 # The last table of docs/labs.md is what the program does: each name of each year
 # selects the test beside it, and no year has a test that the table lacks.
 set -u
@@ -34,15 +31,13 @@ for year in 2016 2018 {2020..2026}; do
     fact "$year: the documented tests, by their names with and without the year" $?
 done
 
-if thorough; then
-    # Each pair once, in the first year that has it.
-    (cd "$scratch" && awk '!seen[$0]++ { print FILENAME ":" $0 }' 20??) |
-        while read -r name here; do
-            [[ $("$lab" list "$name") == *$'\n'"$here "* ]] || echo "$name is not $here"
-        done >"$out"
-    [ ! -s "$out" ]
-    fact "each name selects its own test" $?
-fi
+# Each pair once, in the first year that has it.
+(cd "$scratch" && awk '!seen[$0]++ { print FILENAME ":" $0 }' 20??) |
+    while read -r name here; do
+        [[ $("$lab" list "$name") == *$'\n'"$here "* ]] || echo "$name is not $here"
+    done >"$out"
+[ ! -s "$out" ]
+fact "each name selects its own test" $?
 
 shows 0 '^TestBasic3A' list TestBasic4A
 shows 0 '^TestSnapshotBasic2D' list TestSnapshot

@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# group: labs
-# covers: tests/zoo
-# needs: zoo/postbox.so
-# thorough-needs: zoo/*.so
+# needs: zoo/*.so
 #
 # Every design of the zoo (tests/zoo/README.md) passes without a warning, only the known
 # directed tests do not apply to it, and a sample of its planted bugs is caught by
@@ -42,14 +39,14 @@ caught() {
 passes postbox 1 strict 2A 2B
 caught postbox:figure-8
 
-thorough || facts_exit
-
 holds "every patch applies to every design that can have its bug" tests/zoo/plant.py --check
 passes sloth 2 strict 2A 2B
 caught ballots:old-votes pigeon:old-acks pigeon:figure-8
 for i in "${!designs[@]}"; do
     passes "${designs[i]}" $((3 + i)) 2 contract strict swarm
-    ! exhaustive || passes "${designs[i]}" $((101 + i)) 2 'TestContract[!L]*' strict swarm
+    for ((round = 1; round < EFFORT; round++)); do
+        passes "${designs[i]}" $((100 * round + 1 + i)) 2 'TestContract[!L]*' strict swarm
+    done
 done
 # Each bug once, and each design at least once.
 caught postbox:commit-too-far loyal:old-votes loyal:refusal-resets-timer \

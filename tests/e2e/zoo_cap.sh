@@ -1,8 +1,4 @@
 #!/usr/bin/env bash
-# group: labs
-# level: thorough
-# covers: tests/zoo tester/grade/cap.*
-#
 # Failing differently never pays: a bug of the zoo (tests/zoo/README.md) that the safety cap
 # applies to stays capped inside each wrapper of tests/zoo/wrappers/.
 # Usage: tests/e2e/zoo_cap.sh [SEED]. Last line: "N passed, N failed".
@@ -44,16 +40,12 @@ stays_capped() {
 
 stays_capped compact old-snapshot crashed
 
-thorough || facts_exit
-
 # The wrappers themselves are safe. Only the one that stalls breaks the contract (R5).
 grades compact none stalls '.score > 85 and (.safety_cap.reason | . != "unsafe" and . != "crashed")'
 for wrapper in refuses tunnels asserts; do
     grades compact none $wrapper '.score > 95 and .safety_cap == null'
 done
 stays_capped ballots old-votes unsafe
-
-exhaustive || facts_exit
 
 stays_capped compact figure-8 unsafe
 stays_capped postbox old-snapshot crashed

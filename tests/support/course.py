@@ -12,7 +12,7 @@ import sys
 import zipfile
 from pathlib import Path
 
-from packings import FORMS, LARGE_FORMS, PART_FORMS, ROOT, SKELETON, write, zipped
+from packings import FORMS, PART_FORMS, ROOT, SKELETON, write, zipped
 
 
 def stage(name):
@@ -40,32 +40,28 @@ def write_csv(path, rows, encoding="utf-8", **dialect):
 
 # ---- Every form of packing ----
 
-def forms(level):
-    return {**FORMS, **(LARGE_FORMS if level == "all" else {})}
-
-
-def pack(folder, level):
+def pack(folder):
     code = stage("2A")
-    for name, form in forms(level).items():
+    for name, form in FORMS.items():
         write(Path(folder, name), form(code)[0])
 
 
-def check_choices(program, folder, level):
+def check_choices(program, folder):
     """Prints one line for each form, as a script of tests/e2e does."""
     code, wrong = stage("2A"), 0
-    for name, form in forms(level).items():
+    for name, form in FORMS.items():
         run = subprocess.run([program, "gather", Path(folder, name), "--lab", "raft", "--json",
                               "-o", f"{folder}.gathered/{name}"], capture_output=True)
         chosen = json.loads(run.stdout)["compiled"] if run.returncode == 0 else None
         if chosen != form(code)[1] or run.returncode not in (0, 2):
             print(f"{name}: {chosen}", run.stderr.decode())
             wrong += 1
-    print(f"{len(forms(level)) - wrong} passed, {wrong} failed")
+    print(f"{len(FORMS) - wrong} passed, {wrong} failed")
 
 
-def check_points(out, level):
+def check_points(out):
     scores = {row[0]: row[1:3] for row in read_csv(f"{out}/grades.csv")[1:]}
-    for name, form in forms(level).items():
+    for name, form in FORMS.items():
         assert scores[name] == (["graded", "5"] if form(b"")[1] else ["refused", ""]), (name, scores[name])
 
 

@@ -15,6 +15,8 @@
 #include <string.h>
 #include <sys/resource.h>
 
+#include "tests/support/seeds.h"
+
 enum { CPU_S = 600 };
 static const char last_resort_s[] = "3600";
 
@@ -64,7 +66,7 @@ static const char *case_of(const char *wanted)
 static void set_limits(void)
 {
     const char *text = getenv("TEST_CPU_S");
-    rlim_t seconds = text ? strtoull(text, NULL, 10) : CPU_S;
+    rlim_t seconds = text ? strtoull(text, NULL, 10) : CPU_S * test_effort();
     struct rlimit limit;
     setenv("CK_DEFAULT_TIMEOUT", seconds ? last_resort_s : "0", 0);
     getrlimit(RLIMIT_CPU, &limit);

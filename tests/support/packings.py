@@ -185,10 +185,6 @@ FORMS = {
 PART_FORMS = {
     "part-folders": lambda c: in_zip({"2A/raft.c": c, "2B/raft.c": older(c)}, "2A/raft.c"),
     "next-part-folder": lambda c: in_zip({"part2a/raft.c": older(c), "part2b/raft.c": c}, "part2b/raft.c"),
-}
-
-# These take a second or more to make.
-LARGE_FORMS = {
     "large-log": lambda c: in_zip({"raft.c": c, "run.log": bytes(140 << 20)}, "raft.c"),
     "large-git": lambda c: in_zip({"raft.c": c, **{f".git/{i}": b"" for i in range(20001)}}, "raft.c"),
     "large-source": lambda c: (in_zip({"raft.c": c + bytes(17 << 20)})[0], None),

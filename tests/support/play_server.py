@@ -208,11 +208,10 @@ def loops(server):
     check(first.getresponse().status in (409, 200))
     while descendants(server.process.pid):
         time.sleep(0.01)
-    if os.environ.get("THOROUGH"):
-        run = server.run(ELECTION)["runs"][0]
-        check(run["verdict"] in ("livelock", "not judged") and "start_election" in json.dumps(run), run)
-        run = edit(server, 'for (int i = 0; i < 100000; i++) lab_log("x", "%d' + "x" * 900 + '", i);')["runs"][0]
-        check(run["left_out"][3] > 90000 or run["verdict"] == "livelock", "a flood of log lines is left out")
+    run = server.run(ELECTION)["runs"][0]
+    check(run["verdict"] in ("livelock", "not judged") and "start_election" in json.dumps(run), run)
+    run = edit(server, 'for (int i = 0; i < 100000; i++) lab_log("x", "%d' + "x" * 900 + '", i);')["runs"][0]
+    check(run["left_out"][3] > 90000 or run["verdict"] == "livelock", "a flood of log lines is left out")
 
 
 def refuses(message):

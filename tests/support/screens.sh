@@ -82,7 +82,7 @@ screen_is() {
 }
 
 # screens_are_used <script...>: each stored screen belongs to exactly one of their cases.
-# It reads the scripts, because a short form does not run every case.
+# It reads the scripts, because no single run has every case.
 screens_are_used() {
     local used file count faults=()
     used=$(awk '$1 == "screen_is" { print $2 ".txt" }' "$@")

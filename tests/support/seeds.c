@@ -3,20 +3,15 @@
 
 #include <stdlib.h>
 
-#include "sim/sanitizer.h"
-
-static uint64_t divisor(void)
+uint64_t test_effort(void)
 {
-#ifdef SIM_ADDRESS_SANITIZER
-    return 5;
-#else
-    return getenv("THOROUGH") ? 1 : 5;
-#endif
+    const char *text = getenv("EFFORT");
+    uint64_t effort = text ? strtoull(text, NULL, 10) : 0;
+    return effort > 0 ? effort : 1;
 }
 
 uint64_t test_seeds(uint64_t usual)
 {
     const char *text = getenv("TEST_SEEDS");
-    return text ? strtoull(text, NULL, 10)
-                : (usual + divisor() - 1) / divisor();
+    return text ? strtoull(text, NULL, 10) : (usual * test_effort() + 4) / 5;
 }

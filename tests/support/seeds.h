@@ -5,10 +5,11 @@
 
 #include <stdint.h>
 
-/* The usual number, or TEST_SEEDS from the environment. A fifth of it unless
- * THOROUGH is set, as in make check-all. With the address sanitizer always a
- * fifth: it is several times slower, and looks for wrong accesses, which common
- * runs have, too. */
+/* EFFORT from the environment, or 1. */
+uint64_t test_effort(void);
+
+/* TEST_SEEDS from the environment, or else a fifth of the usual number for each
+ * unit of effort. A release has an effort of 5. */
 uint64_t test_seeds(uint64_t usual);
 
 #endif

@@ -100,8 +100,8 @@ fuzz_seeds = $(or $(SEEDS_$(1)),$(wildcard tests/fuzz/corpus/$(1)))
 
 # For make check-all: the same inputs each time. One run of these is up to 400 calls,
 # a whole report, or a process.
-$(foreach f,class cluster_journal core_calls course description findings journal sweep tape term traft_saved winnow verdict,$(eval RUNS_$(f) := 10000))
-RUNS_submission := 100
+$(foreach f,class cluster_journal core_calls course description findings journal sweep tape term traft_saved winnow verdict,$(eval RUNS_$(f) := 2000))
+RUNS_submission := 50
 # -timeout is for one input. By default, a hang would last 20 minutes.
-fuzz_briefly = -seed=1 -timeout=120 -max_len=512 -runs=$(or $(RUNS_$(1)),100000) \
+fuzz_briefly = -seed=1 -timeout=120 -runs=$$(($(or $(RUNS_$(1)),20000) * $(EFFORT))) \
     $(if $(call fuzz_seeds,$(1)),-seed_inputs=$$(echo $(addsuffix /*,$(call fuzz_seeds,$(1))) | tr ' ' ,))

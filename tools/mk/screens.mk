@@ -2,7 +2,7 @@
 
 SCREEN_SCRIPTS := tests/e2e/stored_screens.sh tests/e2e/follow.sh tests/e2e/why_cases.sh tests/e2e/why_subjects.sh \
     tests/e2e/why_parties.sh tests/e2e/why_beliefs.sh
-screens_need := $(foreach s,$(SCREEN_SCRIPTS),$(call thorough_needs_of,$(basename $(notdir $(s)))))
+screens_need := $(foreach s,$(SCREEN_SCRIPTS),$(call needs_of,$(basename $(notdir $(s)))))
 
 ##@ Stored screens
 
@@ -11,7 +11,7 @@ screens: $(screens_need) ## rewrite the screens of why, next, shrink and grade i
 	@status=0; \
 	for script in $(SCREEN_SCRIPTS); do \
 	    echo "Running $$script."; \
-	    output=$$(REWRITE_SCREENS=1 THOROUGH=1 $$script 2>&1) || status=1; \
+	    output=$$(REWRITE_SCREENS=1 $$script 2>&1) || status=1; \
 	    printf '%s\n' "$$output" | awk '!/^ok / || /# SKIP/'; \
 	done; \
 	exit $$status

@@ -34,16 +34,5 @@ $(filter-out $(actor_so) $(cxx_so),$(zoo_so)):
 
 zoo: $(zoo_so) ## build correct Rafts of many designs in build/plain/zoo
 
-zoo-matrix: raftlab $(zoo_so) ## plant 15 bugs in each design, and write the table in tests/zoo/README.md; resumes if interrupted
-	@JOBS=$(JOBS) tests/zoo/matrix.py --publish
-
-# The folder is named after the build, so that a sweep resumes only with the same one.
-zoo-seeds: raftlab $(zoo_so) ## run every Raft test on each design, 200 seeds or SEEDS; resumes if interrupted
-	./raftlab sweep 2 contract strict swarm TestEpisodeWholeLogs TestEpisodeOne \
-	    TestEpisodeTwo TestEpisodeThree TestEpisodeFour TestEpisodeFive \
-	    $(zoo_so) --seeds $(or $(SEEDS),200) \
-	    --shard-seeds 5 -j $(JOBS) \
-	    -o build/zoo/seeds-$(or $(SEEDS),200)-$$(cat raftlab $(zoo_so) | cksum | cut -d' ' -f1)
-
 zoo-shrinks: raftlab $(zoo_so) ## shrink 20 failures of random tests in the zoo, and count the scenarios
 	@tests/zoo/shrinks.sh

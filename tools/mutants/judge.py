@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Reads, builds, runs and judges mutants. The scripts beside it and those of tests/zoo/ import it.
 
-Usage: tools/mutants/judge.py [--quick | PATCH...]
+Usage: tools/mutants/judge.py [PATCH...]
            Checks that each mutant fails as its patch says (tests/mutants/README.md), after
            make has built the plug-ins. It prints one line for each check: "ok", "not ok"
            with the reasons below it, or "case ok" for a line "Test:". The mutants of a lab on
@@ -33,7 +33,7 @@ IN_TWO_DESIGNS = ("raft", "kvraft", "pb", "paxos", "txn")
 HAS_CONSTANT = re.compile(r"a (fixed )?timeout|for a while|too (short|long|small|frequent)|\bten\b|waits for a timer")
 WORDS_MAX, LINES_MAX, COLUMNS = 25, 14, 80
 NO_FAILURE = ("pass", "not applicable", "not run", "not judged", "internal")
-OF_CASE = ("Level", "Lab", "Verdict", "Rule", "Says", "Begins", "Mistake", "Clause", "Constants")
+OF_CASE = ("Lab", "Verdict", "Rule", "Says", "Begins", "Mistake", "Clause", "Constants")
 OF_PATCH = ("Bug", "Correct", "Harm", "Base", "Why", "Note", "Zoo", "Harmless", "Warning", "Alone", "Also")
 REPEATABLE = ("Harmless", "Warning", "Says", "Mistake", "Clause")
 
@@ -454,8 +454,6 @@ def judge_lines(patch: Patch) -> Iterator[str]:
             yield f"{case.get('Test')} needs one of Rule:, Says:, Begins: and Lab:"
         if case.get("Constants"):
             yield from judge_constants(patch, case)
-        if case.get("Level") not in ("", "quick"):
-            yield "the only Level: is quick"
         unused = ("Rule", "Begins") if case.get("Lab") else ("Mistake",)
         if any(map(case.get, unused)) or (case.get("Lab") and case.get("Verdict") not in ("", "refused")):
             yield "Mistake: needs a Lab:, and Rule:, Begins: and the verdict of a run allow none"
@@ -478,8 +476,7 @@ def tell(what: str, wrong: list[str], output: str = "", kind: str = "") -> bool:
 
 
 def check(arguments: list[str]) -> int:
-    quick = arguments == ["--quick"]
-    paths = [] if quick else [Path(each) for each in arguments]
+    paths = [Path(each) for each in arguments]
     if not all(path.is_file() for path in paths):
         sys.exit(__doc__)
     patches = [read(path) for path in paths] or mutants()
@@ -489,7 +486,7 @@ def check(arguments: list[str]) -> int:
     if not paths:
         good.append(tell("every common mistake and clause has a mutant", list(judge_coverage(patches))))
     chosen = [(patch, case) for patch in patches for case in patch.cases
-              if paths or (not patch.lab_option and (case.get("Level") or not quick))]
+              if paths or not patch.lab_option]
     with pool() as workers:
         for (patch, case), result in zip(chosen, workers.map(lambda each: judge_case(*each), chosen)):
             where = f" in lab {case.get('Lab')}" if case.get("Lab") else ""

@@ -7,8 +7,8 @@ cross=$PWD/build/cross/arm64
 
 for compiler in ${COMPILERS:-g++-11 clang++}; do
     echo "== $compiler"
-    CXX=$compiler THOROUGH=1 tests/e2e/cxx.sh | grep -v '^ok '
-    CXX=$compiler THOROUGH=1 tests/e2e/cxx_everyday.sh | grep -v '^ok '
+    CXX=$compiler tests/e2e/cxx.sh | grep -v '^ok '
+    CXX=$compiler tests/e2e/cxx_everyday.sh | grep -v '^ok '
 done
 
 echo '== arm64'

@@ -2,7 +2,7 @@
 # Tests this source tree in a bare Debian. Needs root and apt's mirror.
 # Usage: tools/platforms/debian.sh SUITE STEP...
 #   grade       "make grade", starting with nothing but make
-#   check       "make grade", "make check" and "make check-short" as an ordinary user
+#   check       "make grade", "make check" and the scripts of "make check-all" as an ordinary user
 #   installs    the deb, the tarball and "make install", each in a new system
 #   test        "make test"
 #   compilers   builds with each of COMPILERS
@@ -37,26 +37,28 @@ apt_install() {
 }
 
 step_grade() {
-    in_tree root 'make grade; make platforms-native'
+    in_tree root 'make grade; make recorded-plain; tools/platforms/hashes.sh ./raftlab'
     as root '! command -v clang' || { echo 'make grade has installed clang' >&2 && false; }
 }
 
 step_check() {
     [ -z "${RAFTLAB_TESTDATA-}" ] || cp -RT "$RAFTLAB_TESTDATA/" "$system/student/testdata"
-    in_tree root 'make deps-check-short'
-    in_tree student "export RAFTLAB_TESTDATA=${RAFTLAB_TESTDATA:+/student/testdata}; make grade; make check; make check-short PASSED=check"
+    in_tree root 'make deps-of-every-script'
+    in_tree student "export RAFTLAB_TESTDATA=${RAFTLAB_TESTDATA:+/student/testdata}; make grade; make check
+        make check-all 'LIST=\$(SCRIPTS)'"
 }
 
 step_test() {
     in_tree root 'tools/deps.sh test'
-    in_tree student 'make test platforms-native'
+    in_tree student 'make test raftlab recorded-plain; tools/platforms/hashes.sh ./raftlab'
 }
 
 # build_with <compiler> <arguments of make>
 build_with() {
     apt_install "$1"
     in_tree root tools/deps.sh
-    in_tree student "$1 --version | head -n 1; export CC=$1; make -k $2 lib platforms-native"
+    in_tree student "$1 --version | head -n 1; export CC=$1; make -k $2 lib raftlab recorded-plain
+        tools/platforms/hashes.sh ./raftlab"
 }
 
 step_compilers() {

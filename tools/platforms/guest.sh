@@ -60,7 +60,6 @@ for part; do
         passes build/plain/test/tester tester_{cage,direct_calls,reuse,survey}
         ;;
     swap | overcommit) $part ;;
-    cage) THOROUGH=1 passes tests/e2e/cage.sh ;;
     *) passes "tests/e2e/$part.sh" ;;
     esac
 done

@@ -13,4 +13,4 @@ packages=({cpp,gcc,g++}-"$version" lib{gcc,stdc++}-"$version"-dev)
 tools/platforms/unpack.sh --alone "$UNPACKED/other-gcc" host "$arch" "${packages[@]}"
 tools/platforms/unpack.sh --alone "$UNPACKED/rust-coreutils" host "$arch" rust-coreutils
 
-THOROUGH=1 EXHAUSTIVE=1 tests/e2e/layouts.sh rust_coreutils other_gcc | grep -v '^ok .* - [^#]*$'
+tests/e2e/layouts.sh rust_coreutils other_gcc | grep -v '^ok .* - [^#]*$'

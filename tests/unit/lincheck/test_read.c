@@ -486,10 +486,10 @@ SUITE(lincheck_read)
     tcase_add_test(files, messages_fit_their_buffer);
     tcase_add_test(files, minus_is_standard_input);
     tcase_add_test(files, small_histories_have_their_verdicts);
-    if (getenv("THOROUGH") && testdata()) {
+    if (getenv("OUTSIDE_HISTORIES") && testdata()) {
         tcase_add_test(files, logs_of_jepsen_have_their_verdicts);
         tcase_add_test(files, histories_of_porcupine_have_their_verdicts);
-    } else if (getenv("THOROUGH")) {
+    } else if (getenv("OUTSIDE_HISTORIES")) {
         suite_skip("histories of other projects",
                    "no test data (RAFTLAB_TESTDATA)", 2);
     }

@@ -15,9 +15,9 @@
 static const char *const builds[] = {
     "gcc-O0",   "gcc-O2",   "gcc-fortified",   "gcc-exceptions",
     "clang-O0", "clang-O2", "clang-fortified", "clang-exceptions"};
-/* The second half needs clang, which only make check-all may use. */
+/* The second half needs clang, which make check does without. */
 #define BUILDS                                                                 \
-    ((int)(sizeof(builds) / sizeof(builds[0])) / (getenv("THOROUGH") ? 1 : 2))
+    ((int)(sizeof(builds) / sizeof(*builds)) / (getenv("CLANG_CALLS") ? 1 : 2))
 
 static const char *path_of(const char *name)
 {

@@ -1,11 +1,9 @@
 #!/usr/bin/env bash
-# group: none
-#
 # make designs: does a correct solution ever lose points? Gives every correct design of
 # every lab a whole, judged grade under each of several secrets. With the same build it
 # goes on where it ended. A design passes with full points, no undecided run, and no run
 # that has used more than a third of the limit on messages.
-# Usage: tests/e2e/designs.sh [SECRETS [PATTERN]]; SECRETS is a count or a range such as
+# Usage: tests/support/designs.sh [SECRETS [PATTERN]]; SECRETS is a count or a range such as
 # 3-5, and PATTERN chooses designs by name.
 # JOBS grades run at once, ARGS adds options of grade, such as --no-judge, and DESIGNS may
 # name a table to use in place of ours.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# group: none
+# needs: deps-images
 #
-# make platforms-images: builds the containers of the repository and of a handout with
+# Builds the containers of the repository and of a handout with
 # the commands of their READMEs, and works in each as its ordinary user. Both folders
 # are cloned as on Windows, and have lost their modes. Needs root and apt's mirror.
 #

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# group: none
+# needs: mutants/raft/03-*.so
 #
-# make sweep-drivers: sweeps by GNU parallel over ssh and by Slurm, on four machines
+# Sweeps by GNU parallel over ssh and by Slurm, on four machines
 # that are namespaces of this one (tests/support/cluster.sh). Needs root. The script
 # is process 1 of all daemons, so none outlives it. Last line: "N passed, N failed".
-# Usage: tests/e2e/sweep_drivers.sh [parallel | slurm | cost]
+# Usage: tests/prerelease/sweep_drivers.sh [parallel | slurm | cost]
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 if [ -z "${IN_CLUSTER:-}" ]; then
@@ -12,7 +12,7 @@ if [ -z "${IN_CLUSTER:-}" ]; then
     tools/deps.sh cluster && TMPDIR=$(mktemp -d) || exit 2
     trap 'rm -rf "$TMPDIR"' EXIT
     IN_CLUSTER=1 TMPDIR=$TMPDIR setpriv --pdeathsig KILL \
-        unshare --net --uts --pid --mount-proc --kill-child tests/e2e/sweep_drivers.sh "$@"
+        unshare --net --uts --pid --mount-proc --kill-child tests/prerelease/sweep_drivers.sh "$@"
     exit
 fi
 . tests/support/facts.sh

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# group: none
+# needs: compact.so build/plain/test/tester mutants/right/*.so
 #
 # Does the tester ever accuse a right Raft? Sweeps (docs/hunt.md) each of this
 # repository, and each variant of tests/mutants/right/: the Raft tests under two
 # policies; then, with a tenth of the seeds, the services, and crashes at any save,
 # request or reply. Stops at the first failure. With the same build and SEEDS it
 # goes on where it ended.
-# Usage: tests/e2e/false_alarms.sh [SEEDS [OPTIONS OF SWEEP]]; 300 seeds, the
-# default, are a million runs.
+# Usage: tests/prerelease/false_alarms.sh [SEEDS [OPTIONS OF SWEEP]]; the default is
+# EFFORT, and 300 seeds are a million runs.
 set -eu
 cd "$(dirname "$0")/../.."
-seeds=${1:-300} first=10001
+seeds=${1:-${EFFORT:-1}} first=10001
 few=$(((seeds + 9) / 10))
 rafts=(build/plain/{compact,raft,raftcore,traft}.so)
 for patch in tests/mutants/right/*.patch; do
@@ -34,3 +34,4 @@ for raft in "${rafts[@]}"; do
     touch "$passed"
 done
 echo "no false alarm; reports in $folder"
+echo "${#rafts[@]} passed, 0 failed"

@@ -1,13 +1,11 @@
 #!/usr/bin/env bash
-# group: none
-#
 # Runs a command as on a machine that lacks something; for other tests.
-# Usage: tests/e2e/lacking.sh bubblewrap|FAULT,... COMMAND...
-#        tests/e2e/lacking.sh --filter FAULT,...    prints the filter, for bwrap
-#        tests/e2e/lacking.sh --shared FOLDER COMMAND...    as in Docker Desktop
-# refusing.c lists the faults, and shared_folder.c describes the last form.
+# Usage: tests/support/lacking.sh bubblewrap|FAULT,... COMMAND...
+#        tests/support/lacking.sh --filter FAULT,...    prints the filter, for bwrap
+#        tests/support/lacking.sh --shared FOLDER COMMAND...    as in Docker Desktop
+# In tests/e2e, refusing.c lists the faults, and shared_folder.c describes the last form.
 set -eu
-here=$(dirname "$0")
+here=$(dirname "$0")/../e2e
 
 # built <name>: prints the path of that program, after compiling it if necessary.
 built() {

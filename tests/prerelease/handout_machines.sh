@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# group: none
+# needs: kit optimized lib build/share/man build/share/completion deps-course deps-qemu-user cross-arm64
 #
 # Checks that a handout has working programs for x86-64 and arm64, using qemu-user
 # for the foreign one. Needs apt's mirror the first time.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make abi: fails if a program that was linked with the last release's libraftcore.so may not run
+# Fails if a program that was linked with the last release's libraftcore.so may not run
 # with build/lib/libraftcore.so, unless their sonames differ. It builds the former from git.
 set -euo pipefail
 cd "$(dirname "$0")/.."

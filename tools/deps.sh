@@ -4,7 +4,7 @@
 # a password); otherwise prints the command for apt, dnf or pacman and fails.
 # Prints nothing when everything is present.
 # Usage: tools/deps.sh [GROUP...]   test, clang, check, bench, course, ...
-#        tools/deps.sh cluster      what "make sweep-drivers" needs; as root
+#        tools/deps.sh cluster      what sweep_drivers.sh needs; as root
 set -u
 
 # Installed, these would start daemons, now and at each boot. So only unpack what

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks all histories below a folder against their expected verdicts. Usage:
-# tools/histories.sh FOLDER [OPTIONS of raftlab lincheck]. "make histories" calls
-# it. A verdict is expected by, in this order:
+# tools/histories.sh FOLDER [OPTIONS of raftlab lincheck].
+# A verdict is expected by, in this order:
 #
 #   expected.txt beside the file, with a line "NAME VERDICT [OPTIONS]"
 #   its name:    NAME-ok.edn, NAME-bad.edn

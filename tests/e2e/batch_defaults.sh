@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# sanitized: yes
 # needs: stored-samples
 #
 # A single batch stops where a guess could give a wrong grade, and inherits

@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# sanitized: yes
 # needs: deps-browser deps-consumers
 #
 # A class is graded: submissions, reports, resuming, seals and appeals

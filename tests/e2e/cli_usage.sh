@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
 # Wrong names, numbers, limits and paths get one message and status 2.
+#
+# Law: In every command, a file option that is given twice applies both files, or else the last one with a
+# note.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/cli.sh

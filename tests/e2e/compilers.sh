@@ -3,6 +3,13 @@
 #
 # If a student's compiler differs from the grader's, that either costs nothing, or both the student
 # and the staff are told. An autograder says where it can run.
+#
+# Laws:
+# - The mistakes of which gcc 12 only warns compile under every grader.
+# - If a hand-in fails with another compiler than its student's, the staff are told both, in every repetition
+#   of the batch.
+# - A handout's container has the grader's compiler, or the staff are warned.
+# - An autograder that is written fits Classroom 50, and names an image whose glibc will do.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

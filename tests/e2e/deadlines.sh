@@ -1,6 +1,16 @@
 #!/usr/bin/env bash
 # What lateness, free days and extensions do to a score, in a term and in a
 # single batch (docs/deadlines.md).
+#
+# Laws:
+# - No upload, result or correction of one deadline changes another's own score, except by the free days that
+#   it spends.
+# - Passing one more test, uploading earlier or getting an extension never lowers a sum.
+# - `grades.csv`, `term.csv`, the feedback, the list of changes and the file to import agree for every person.
+# - The grades of a term depend on its final inputs, and not on the order in which the staff learned of them.
+# - Renaming or renumbering a person who keeps a lasting id changes nobody's score.
+# - With teams that change and people who come and go, two labs give a model's scores.
+# - A preview lists the changes that the regrade then makes.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# sanitized: yes
 # needs: stored-samples
 #
 # No correction or extension is dropped, or counted twice (docs/deadlines.md).
+#
+# Law: The grades are those of all files of decisions that a folder has been given, each as it was last named,
+# or the batch refuses and changes nothing.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,6 +3,8 @@
 #
 # A submission has one dialect, at home and in the grader. It is recorded, and a file that
 # records none means C11. No compiler that misreads it gets to see a solution.
+#
+# Law: What `make handin` accepts is the program that `make grade` has graded, whatever `CFLAGS` says.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# sanitized: yes
 #
 # The layouts of the platforms, and tables as spreadsheets save them
 # (docs/submissions.md, docs/deadlines.md).

@@ -3,6 +3,10 @@
 #
 # However a program is linked, the result names the code that ran, a seed repeats, and the
 # rest of the program is left alone (docs/embed.md).
+#
+# Laws:
+# - The same code makes the same run from an archive, a shared library or a plug-in, and the result names it.
+# - A seed repeats its run whatever other threads do, and correct linked code passes or is refused.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,6 +3,10 @@
 # needs: zoo raftcore-queued.so mutants/raft/*.so mutants/kv/*.so mutants/catalogue/*.so
 #
 # The library judges as the grader does, and its failures reach the tools (docs/embed.md).
+#
+# Laws:
+# - The same faults give the same verdict through `run` and through the library, in a cluster of any size.
+# - A correct design passes a random threaded program, and each tape of such a program replays with its hash.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

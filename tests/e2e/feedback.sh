@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # What the feedback tells a student, and whether its commands work in a handout.
 # SEED=N draws other bugs.
+#
+# Law: The feedback's commands repeat its failures in a handout, and no file for a student has a path of the
+# grader.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

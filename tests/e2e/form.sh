@@ -2,7 +2,7 @@
 # needs: plain-kit
 #
 # A flaw of form costs only the tests that are about it, and hides no harm in the others
-# (docs/grading.md). make form-prices measures every mutant.
+# (docs/grading.md). tools/mutants/form.py measures every mutant.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # The file for import changes only the scores that a batch has given, whichever
 # platforms the download and the grade book come from (docs/submissions.md).
+#
+# Law: An import of `gradebook.csv` sets the new scores and changes nothing else, for each platform's download
+# with each platform's grade book, in any encoding.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# sanitized: yes
 # needs: compact.so
 # needs: raftcore-queued.so zoo/drip.so zoo/pigeon.so zoo/sloth.so mutants/right/retry-at-once.so
 #

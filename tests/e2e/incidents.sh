@@ -3,6 +3,8 @@
 # needs: zoo plain-kit mutants/fullraft-right/leases.so mutants/services-right/kvraft*.so
 #
 # Can the options of "raftlab run" tell a real incident, and are they fair to correct code?
+#
+# Law: A correct design fails no mixture of the fault options of `run`, and the file of `-o` repeats the run.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 root=$PWD build=$PWD/build/plain

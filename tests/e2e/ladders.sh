@@ -2,6 +2,8 @@
 # The ladder of each lab follows its text. The skeleton stops at step 1, unfinished work at
 # its first gap, and a finished solution reaches the grade. tests/stages/README.md explains
 # the table of gaps. Usage: tests/e2e/ladders.sh [LAB...]
+#
+# Law: A lab's text and `make next` give each task the same number, also in a handout that withholds some.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

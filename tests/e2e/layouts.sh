@@ -5,6 +5,9 @@
 # and a source can read nothing that the staff keep beside that compiler. Root runs the
 # commands as nobody.
 # Usage: tests/e2e/layouts.sh [LAYOUT...]      those of tests/support/layout.sh
+#
+# Law: Only a failure of the known good file leads to another cage, and only `--cage=weak` gives up a cage
+# that exists.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,6 +3,8 @@
 #
 # No command replaces one of its inputs, or a file of another kind than it writes, and a copy
 # is as private as its original.
+#
+# Law: A scenario in `shrunk.json` or `found.json` outlasts the next one.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

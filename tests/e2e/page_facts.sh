@@ -5,6 +5,9 @@
 #
 # Each fact on a page holds in the run at that step, also with buggy code and with services.
 # Needs Chromium. Last line: "N passed, N failed".
+#
+# Law: With buggy code and services too, each entry, commit index, vote, frame and caption on a page holds in
+# the run, or is drawn as unknown.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,6 +3,11 @@
 #
 # A page says what the terminal says, hides nothing, and offers only commands that work
 # for its reader.
+#
+# Laws:
+# - The picture of `why` opens with all that its screen says, and a page's commands work in its reader's
+#   folder.
+# - On no page does text overlap, or lie where it cannot be scrolled into view, at 1280×720 and 1920×1080.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

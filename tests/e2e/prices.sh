@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A flaw is priced in its own lab (docs/grading.md): in a lab above, it costs points only by
-# that lab's rules, and is otherwise a warning. make prices measures every mutant.
+# that lab's rules, and is otherwise a warning. tools/mutants/prices.py measures every mutant.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,6 +3,10 @@
 #
 # A bug is caught whichever server it favours, from any first seed, and a correct solution
 # passes whoever plays the roles (docs/labs.md, "Roles").
+#
+# Laws:
+# - The reference passes a directed test whichever shard moves, and whichever groups play its roles.
+# - A tape or a shrunk scenario keeps the servers of its run.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,6 +3,8 @@
 #
 # Rounds of every kind keep their limits, tapes repeat them, and they are fair to a ticker
 # that catches up.
+#
+# Law: A spared server stalls only if its test asks for that, and never beyond the stated limit.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 # shellcheck source=tests/support/facts.sh

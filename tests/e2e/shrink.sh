@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# sanitized: yes
 # needs: mutants/raft/01-*.so
 # needs: mutants/raft/03-*.so mutants/kv/01-*.so mutants/kv/06-*.so
 # needs: mutants/kv/12-*.so mutants/kv/14-*.so mutants/student/22-*.so

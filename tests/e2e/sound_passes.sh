@@ -2,6 +2,9 @@
 # needs: zoo
 #
 # A pass of "raftlab run" means that the bug is not there, or else it says what was not tested.
+#
+# Law: A correct design gets no failure or warning in drawn steps of the playground, and a pass names each
+# check that was off and each fault that did nothing.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 root=$PWD cases=$PWD/tests/data/incidents

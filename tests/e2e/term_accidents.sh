@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# sanitized: yes
 #
 # A term never takes an accident for a decision (docs/deadlines.md). Each stop here is followed by
 # what its message advises. tests/support/term_accidents.py has the law.
+#
+# Law: After any accident with files, a term gives the undisturbed scores or stops, and loses nothing that a
+# person wrote.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -1,5 +1,4 @@
 #!/usr/bin/env bash
-# sanitized: yes
 # needs: stored-samples
 # needs: deps-clang
 #

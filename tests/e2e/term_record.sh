@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# sanitized: yes
 #
 # A term is one record of people and uploads, and one table of decisions (docs/deadlines.md). Most
 # classes come as from Moodle, which numbers its participants anew in each assignment.
+#
+# Law: A kill or a full disk at any file of a regrade leaves the old record of the term or the new one.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -2,6 +2,9 @@
 # needs: zoo mutants/raft/01-*.so
 #
 # A timed scenario can tell any incident, and shrink leaves only the steps of it that are needed.
+#
+# Law: A correct design gets no failure or warning in a timed scenario with drawn voters, transfers, changes,
+# crashes and calls, and each step that `shrink` leaves of one is needed.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 root=$PWD cases=$PWD/tests/data/incidents

@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
 # The shortcuts that save a student's time lose no result. "make bench PART=waits" measures them.
+#
+# Law: A test gets no more seeds than were asked for, hidden output keeps its order and its last line, and an
+# edit leaves no stale code.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 root=$PWD

@@ -1,6 +1,9 @@
 #!/usr/bin/env bash
 # `why` keeps what the failure has said, and explains a false belief instead of its last
 # use (docs/variables.md). SEED=N draws other mutants for the laws.
+#
+# Law: `why` keeps the finding, the holder and the observations of a failure, and quotes the statement behind
+# each change that it names.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -3,7 +3,7 @@
 
 Usage: tools/mutants/kill_matrix.py [CORPUS, FOLDER or FOLDER/MUTANT...]
        tools/mutants/kill_matrix.py --margins [CORPUS, FOLDER or FOLDER/MUTANT...]
-           make margins: measures only the margins, and writes build/margins.json and their tables.
+           This measures only the margins, and writes build/margins.json and their tables.
            The exit status is 1 if a margin is below three and its patch does not say why.
 """
 import json

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Which policy finds which mistake of tests/mutants/schedule, and at what price: the
 # table of sim/README.md. A seed finds one if one of the tests fails at it.
-# Usage: tools/mutants/policies.sh [SEEDS], after make has built the mutants (make policies).
+# Usage: tools/mutants/policies.sh [SEEDS], after make has built the mutants (make check-policies).
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 seeds=${1:-20}
@@ -38,7 +38,7 @@ for patch in tests/mutants/schedule/*.patch; do
     printf '| %s |' "$name"
     for policy in "${policies[@]}"; do
         if ! found=$({ time finds "$name" "$policy"; } 2>>"$scratch/$policy"); then
-            echo " $name cannot be run: try make policies" >&2
+            echo " $name cannot be run: try make check-policies" >&2
             exit 2
         fi
         echo "$found" >>"$scratch/$policy"

@@ -1,5 +1,8 @@
 /* test_journal.c - a cluster's journal, and the persister on it.
- * Layer: tests. tests/e2e/cluster.sh has the faults of the disk. */
+ * Layer: tests. tests/e2e/cluster.sh has the faults of the disk.
+ *
+ * Law: After a clean stop, a journal gives the same state or is refused,
+ * wherever it is cut off. */
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,6 +1,9 @@
 /* test_model.c - drawn uses of network.h and labrpc.h, against a plain model.
  * Layer: tests. Several networks share servers, which are replaced and deleted,
- * and meet their methods in any order. */
+ * and meet their methods in any order.
+ *
+ * Law: A call reaches the handler that it names, however many networks share
+ * its server. */
 #include <check.h>
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
 /* test_cluster.c - randomized clusters with message loss, crashes and
- * membership changes have the properties of Raft. Layer: tests. "make cores"
+ * membership changes have the properties of Raft. Layer: tests. A larger EFFORT
  * tries more seeds. */
 #include <inttypes.h>
 

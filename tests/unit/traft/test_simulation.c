@@ -1,6 +1,6 @@
 /* test_simulation.c - random clusters of traft keep all invariants; without a
  * rule they do not.
- * Layer: tests. "make traft-clusters" tries more seeds. */
+ * Layer: tests. A larger EFFORT tries more seeds. */
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>

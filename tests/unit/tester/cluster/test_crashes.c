@@ -4,8 +4,8 @@
  * repeatedly, at a random stop point (a save, a send, a reply) or at a random
  * time. No rule may be broken, and the address sanitizer must report nothing.
  *
- * In the environment, CRASHES is the number of crashes (make crashes: 100,000),
- * SEED the first seed, and RAFT the plug-in (make alarms: all right Rafts).
+ * In the environment, CRASHES is the number of crashes,
+ * SEED the first seed, and RAFT the plug-in (see false_alarms.sh).
  */
 #include <stdlib.h>
 

@@ -1,5 +1,8 @@
 /* test_from_options.c - the values of the fault options, and their scenario.
- * Layer: tests. */
+ * Layer: tests.
+ *
+ * Law: Any text in a fault option is refused with a message, or gives a file
+ * that reads back. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,8 @@
 /* test_statements.c - quoted statements (tester/debug/follow/statements.h).
- * Layer: tests. */
+ * Layer: tests.
+ *
+ * Law: The head of a `for` is quoted whole, at whichever of its semicolons,
+ * commas and `&&` its lines end. */
 #include "tests/support/suites.h"
 
 #include <stdcountof.h>

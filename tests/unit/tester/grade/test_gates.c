@@ -1,5 +1,8 @@
 /* test_gates.c - the law of gates, over every combination of results.
- * Layer: tests. The notation is that of grade_tables.h. */
+ * Layer: tests. The notation is that of grade_tables.h.
+ *
+ * Law: A flaw of form closes a gate only if that gate has several tests, and
+ * all of them fail. */
 #include "tests/support/suites.h"
 
 #include <stdlib.h>

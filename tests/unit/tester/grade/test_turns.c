@@ -1,5 +1,11 @@
 /* test_turns.c - one test cannot take another's points, for drawn costs.
- * Layer: tests. The time in which a worker sleeps stands in for its work. */
+ * Layer: tests. The time in which a worker sleeps stands in for its work.
+ *
+ * Laws:
+ * - Tests that fit the budget together all finish, and an endless one loses
+ *   only its own points.
+ * - A regrade repeats a stopped test only if more time is left for it, and
+ *   the tests that wait for it lose nothing by that. */
 #include <check.h>
 #include <math.h>
 #include <stdcountof.h>

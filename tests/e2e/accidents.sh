@@ -69,15 +69,21 @@ first_accident() {
         END { if (!begun) print "no server has started" }'
 }
 
-# sweep <options of raftlab list...>
+# log_of <test> <reader...>: the run is stopped as soon as its reader has seen enough.
+log_of() {
+    "${@:2}" < <(exec "$lab" test "$1" "${of_lab[@]}" --log net,faults 2>&1)
+    kill $! 2>/dev/null
+}
+
+# sweep: every test of the lab in $of_lab, or of the built-in ones.
 sweep() {
     local name title count=0 accidents=
     while IFS=$'\t' read -r name title; do
-        accidents+=$("$lab" test "$name" "${of_lab[@]}" --log net,faults 2>&1 | first_accident "$title" | sed "s/^/$name: /")
+        accidents+=$(log_of "$name" first_accident "$title" | sed "s/^/$name: /")
         count=$((count + 1))
-    done < <("$lab" list "$@" "${of_lab[@]}" --json | jq -r '.[] | [.name, .title] | @tsv')
+    done < <("$lab" list "${of_lab[@]}" --json | jq -r '.[] | [.name, .title] | @tsv')
     [[ $count -gt 0 && -z $accidents ]]
-    fact "no call fails before the first fault: $count tests of ${of_lab[1]:-${1:-the built-in labs}}" $? "$accidents"
+    fact "no call fails before the first fault: $count tests of ${of_lab[1]:-the built-in labs}" $? "$accidents"
 }
 
 for folder in course/labs/*/tests; do
@@ -85,7 +91,5 @@ for folder in course/labs/*/tests; do
     sweep
 done
 of_lab=()
-sweep 2D
-
 sweep
 facts_end

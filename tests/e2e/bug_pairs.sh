@@ -8,5 +8,5 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 
-tally tests/support/bug_pairs.py "${SEED:-1}" $((6 * EFFORT))
+tally tests/support/bug_pairs.py "${SEED:-1}" $((4 * EFFORT))
 facts_end

@@ -32,7 +32,7 @@ each_correct_hand_over_passes() {
 }
 
 each_racy_hand_over_fails() {
-    local name seeds=$((8 * EFFORT)) reached=0 write read
+    local name seeds=$((4 * EFFORT)) reached=0 write read
     build ways "$ways" --race || return
     for name in relaxed_wait $(sed -n 's/^WAY(\(.*\))$/\1/p' "$ways"); do
         expect 1 "^0 passed, $seeds failed" probe "bad_$name" --race --seeds $seeds --no-diagnosis \

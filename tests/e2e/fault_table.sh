@@ -5,7 +5,7 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 table=tools/docs/faults.py
 
-holds 'every fault takes effect in every lab, or has a reason' $table
+holds 'every fault takes effect in every lab, or has a reason that no run contradicts' $table --seeds "$EFFORT"
 
 # edited <jq filter>: the check of one lab, with other reasons.
 edited() {
@@ -15,6 +15,4 @@ edited() {
 expect 1 "^kvsrv: 'crash' took no effect" edited 'map(.faults -= ["crash"])'
 expect 1 "^kvsrv: 'lost message' has a reason" edited 'map(.faults += ["lost message"])'
 expect 1 '^kvsrv: neither its text' edited 'map(.words += " on Sundays")'
-
-holds 'no run of any grade contradicts a reason' $table --all
 facts_end

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Prints the table of tester/cluster/rounds/README.md: which lab meets which fault in its default grade.
 
-Usage, in the root of a built checkout: tools/docs/faults.py [--all] [--reasons FILE] [LAB...]
+Usage, in the root of a built checkout: tools/docs/faults.py [--seeds N] [--reasons FILE] [LAB...]
 
 It plays runs of each lab's grade on the reference until every fault has taken effect or has
-a reason in tests/data/fault_reasons.json. --all plays every run, and so finds any reason
-that has become untrue. Problems go to stderr, and make the exit status 1.
+a reason in tests/data/fault_reasons.json. --seeds also plays the first N runs of every test,
+to find a reason that has become untrue. Problems go to stderr, and make the exit status 1.
 """
 import argparse
 import json
@@ -79,13 +79,16 @@ def play(lab: str, runs: Runs) -> set[str]:
         return faults_in(json.loads(report.read_text()))
 
 
-def faults_met(lab: str, excused: set[str], plays_all: bool) -> set[str]:
+def faults_met(lab: str, excused: set[str], seeds: int) -> set[str]:
     tests = graded_tests(lab)
     met: set[str] = set()
-    for runs in tests if plays_all else cheapest_first(tests):
+    for runs in cheapest_first(tests):
         met |= play(lab, runs)
-        if not plays_all and met | excused >= set(FAULTS):
+        if met | excused >= set(FAULTS):
             break
+
+    for runs in tests if seeds > 0 else []:
+        met |= play(lab, runs._replace(seeds=min(seeds, runs.seeds)))
     return met
 
 
@@ -118,7 +121,7 @@ def letter(number: int) -> str:
 
 def main() -> int:
     parser = argparse.ArgumentParser()
-    parser.add_argument("--all", action="store_true")
+    parser.add_argument("--seeds", type=int, default=0)
     parser.add_argument("--reasons", type=Path, default=Path("tests/data/fault_reasons.json"))
     parser.add_argument("labs", nargs="*", default=sorted(path.parent.name for path in LABS.glob("*/lab.json")))
     options = parser.parse_args()
@@ -130,7 +133,7 @@ def main() -> int:
     for lab in options.labs:
         excused = {fault: letter(number) for number, reason in enumerate(reasons)
                    if lab in reason.labs for fault in reason.faults}
-        met = faults_met(lab, set(excused), options.all)
+        met = faults_met(lab, set(excused), options.seeds)
         rows[lab] = ["#" if fault in met else excused.get(fault, "?") for fault in FAULTS]
 
         for fault in FAULTS:

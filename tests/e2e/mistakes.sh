@@ -17,7 +17,7 @@ holds 'each story that removes a rule belongs to one kind' \
 
 # ---- The terminal, a grade and its files ----
 
-tally python3 -B tests/support/mistake_views.py "$seed" 0 4
+tally python3 -B tests/support/mistake_views.py "$seed" 0 $((2 * EFFORT))
 
 patch -so "$scratch/voter.c" tests/plugins/compact/raft.c tests/mutants/student/14-*.patch
 shows 1 '^a server voted for a candidate whose log .*: 2 tests fail' \
@@ -29,6 +29,6 @@ has '^  as TestFailAgree2B: a server voted for a candidate'
 if needs chromedriver 'the pages' && needs npm 'the pages'; then
     holds 'axe-core is installed' tests/support/npm_install.sh "$scratch/axe"
     tally /usr/bin/python3 -B tests/support/class_pages.py "$lab" "$scratch/axe/node_modules/axe-core/axe.min.js"
-    tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" 9
+    tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" $((9 * EFFORT))
 fi
 facts_end

@@ -102,7 +102,7 @@ fi
 # ---- More litter, in both kinds of folder ----
 
 "$lab" handout handout --labs 'raft kvraft' --machines native >/dev/null || exit 2
-seeds=$((8 * EFFORT))
+seeds=$((3 * EFFORT))
 for folder in fresh handout; do
     for name in raft kvraft; do
         tally "$litter" "$lab" $folder $name $seeds

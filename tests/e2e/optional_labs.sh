@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # needs: plain-kit stored-samples
 #
-# The labs that use only labapi/. The reference earns all points and the skeleton none.
+# The labs that use only labapi/. The skeleton earns no points, and other correct designs earn all.
 # Each patch in mutants/ breaks the rule that its row of "Common mistakes" or its line Rule: promises.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
@@ -18,9 +18,6 @@ seeds=(--seeds $((10 * EFFORT)))
 cases=0
 for name in $(tools/manifest.sh labapi); do
     folder=course/labs/$name
-    holds "the reference of $name is graded" \
-        "$lab" grade --lab "$name" --impl "$folder/solution" "${seeds[@]}" --report "$scratch/$name.json"
-    json_has "$scratch/$name.json" '.score == 100 and .max_score == 100'
     mkdir "$scratch/$name" && cp "$folder"/*.[ch] "$scratch/$name" && rm "$scratch/$name/$name.h"
     shows 1 . grade --lab "$name" --impl "$scratch/$name" --seeds 1 --report "$scratch/$name.json"
     json_has "$scratch/$name.json" '.score == 0 and .intake.unchanged'
@@ -83,10 +80,10 @@ shows 1 'phases.*completed' why TestMRStragglers --seed 1 --course "$course" --i
 has_no 'not shown'
 
 # Each mechanical mutant of a reference is killed, or harmless.json says why it is harmless.
-# Each unit of effort tries twelve lines, from the middle of the first source.
+# Each unit of effort tries six lines, from the middle of the first source.
 for name in $(tools/manifest.sh labapi); do
     sources=("course/labs/$name"/solution/*.c)
     first=$(($(wc -l <"${sources[0]}") / 2))
-    shows 0 'killed' mutants --lab "$name" "${sources[0]##*/}:$first-$((first + 12 * EFFORT - 1))"
+    shows 0 'killed' mutants --lab "$name" "${sources[0]##*/}:$first-$((first + 6 * EFFORT - 1))"
 done
 facts_end

@@ -52,6 +52,6 @@ shows 1 'data race: .* in on_Access' "${racy[@]}"
 
 shows 1 'data race: .* in on_Order' test TestCtrlerBasic "${racy[@]:2}"
 shows 1 'data race: ' test TestFigure8Unreliable2C "${racy[@]:2}"
-tally $prices --each 3
+tally $prices --each "$EFFORT"
 expect 2 'neither a patch nor one of' $prices raft/sheep
 facts_end

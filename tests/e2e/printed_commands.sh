@@ -24,9 +24,12 @@ printed() {
 
 # follow <command line>: it breaks $rule, and so does each command that it prints.
 follow() {
-    local commands next
+    local commands next limit=''
     seen[$1]=1
-    bash -c "$1" >"$out" 2>&1 </dev/null
+
+    # What a shrink prints must hold wherever its time runs out.
+    [[ $1 != *'raftlab shrink '* ]] || limit=" --seconds $((2 * EFFORT))"
+    bash -c "$1$limit" >"$out" 2>&1 </dev/null
     status=$?
 
     case $1 in

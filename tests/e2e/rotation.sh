@@ -83,13 +83,14 @@ shows 1 ' 1 failed' test TestRoundsRaft --seed 9001 --seeds 100 --policy mixed -
 
 # A grade has too few seeds to move every shard, so make designs can miss a fault of one. The
 # roles of shard_roles.h repeat after 30 seeds in shardkv1, and after 24 in shardkv.
-passes_all_roles() {
-    shows 0 '^pass ' test "$@" --seed $((RANDOM + 1)) --seeds 30 --policy mixed --no-diagnosis --json "$scratch/roles.json"
-    json_has "$scratch/roles.json" ".passed == $((30 * $#))"
+# passes_roles <seeds> <test...>
+passes_roles() {
+    shows 0 '^pass ' test "${@:2}" --seed $((RANDOM + 1)) --seeds "$1" --policy mixed --no-diagnosis --json "$scratch/roles.json"
+    json_has "$scratch/roles.json" ".passed == $(($1 * ($# - 1)))"
 }
-passes_all_roles TestPhasesChange TestPhasesDelete
+passes_roles 30 TestPhasesChange TestPhasesDelete
 
 grep -lE '\b(MOVING|HOME|AWAY|moving_key|(shard|group)_in_role)\(' tester/labs/*.c >"$scratch/files"
 mapfile -t tests < <(jq -r --rawfile files "$scratch/files" '.[] | select(.file | inside($files)).name' "$scratch/tests.json")
-passes_all_roles "${tests[@]}"
+passes_roles $((6 * EFFORT)) "${tests[@]}"
 facts_end

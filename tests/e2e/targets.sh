@@ -20,7 +20,7 @@ expect 2 "no one's.json" timeout 60 "${make[@]}" play SCENARIO="no one's.json"
 expect 2 'port .*0' timeout 60 "${make[@]}" play ARGS='--port 0'
 expect 0 '^Open build/snapshot.html ' "${make[@]}" play STORY=snapshot
 STAGES=$scratch expect 0 "$all_pass" "${make[@]}" test S=persister
-expect 0 "$all_pass" "${make[@]}" sweep SEEDS=1
+expect 0 "$all_pass" "${make[@]}" sweep SEEDS=$((2 * EFFORT))
 expect 0 '^\| a follower takes over a log only .* 100.00 %' "${make[@]}" traft-rules SEEDS=2
 expect 0 "$all_pass" tools/histories.sh tests/data/histories
 

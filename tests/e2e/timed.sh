@@ -130,11 +130,11 @@ holds 'the count is the last line' [ "$(tail -n 1 "$out")" = '3 passed, 0 failed
 told=0
 while read -r name solution code arguments; do
     told=$((told + 1))
-    read -ra options <<<"$arguments --seeds 100 --no-diagnosis"
+    read -ra options <<<"$arguments --no-diagnosis"
     plant "$name" "$solution" bad
-    shows 1 "explain $code" run "${options[@]}" --fail-fast --impl bad
+    shows 1 "explain $code" run "${options[@]}" --seeds 100 --fail-fast --impl bad
     plant "$name" "$solution" good
-    shows 0 '^100 passed' run "${options[@]}" --impl good
+    shows 0 "^$((20 * EFFORT)) passed" run "${options[@]}" --seeds $((20 * EFFORT)) --impl good
 done < <(grep -v '^#' "$cases/stories.txt")
 counted incidents $told 12
 

@@ -188,6 +188,8 @@ enter one && cp "$root/examples/raft/raft.c" "./-Ada's \$raft.c"
 leads_to_own test $raft
 leads_to_own test $raft --impl ../plain/kv.so
 
+thorough || facts_exit
+
 enter windows && sed 's/$/\r/' "$root/examples/raft/raft.c" | iconv -t UTF-16 >Raft.C
 leads_to_own test $raft
 enter project && cp -R "$root/tests/zoo/actor" src && mkdir include && mv src/*.h include

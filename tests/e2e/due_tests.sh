@@ -38,6 +38,7 @@ each_test_of_each_lab_is_due_once() {
 }
 
 a_term_has_the_same_deadlines() {
+    thorough || return
     local description name part
     for description in "$root"/course/labs/*/lab.json; do
         name=$(basename "${description%/*}")

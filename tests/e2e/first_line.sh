@@ -55,6 +55,8 @@ jq -r '.. | .diagnosis? | .step? | strings' "$scratch/report.json" >>"$out"
 [ "$(wc -l <"$out")" -ge 6 ] && [ "$(sort -u "$out" | wc -l)" = 1 ]
 fact "test, its judge, replay, why, grade and the JSON name the same step" $?
 
+thorough || facts_exit
+
 # variant <patch> <sed script>: of a patched compact Raft; sets $so.
 variant() {
     so=$scratch/variant.so

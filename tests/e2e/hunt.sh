@@ -59,6 +59,8 @@ has '^  ended early with "the members make progress"'
 has '^  writes that end later or fail'
 has 'membership changes: the plug-in has no raft_change'
 
+thorough || facts_exit
+
 shows 1 '^finding 1: crash in raft_start' hunt --impl ./asserts.so --seeds 1 -j 1 -o asserted "${unhurried[@]}"
 has 'calls < 3'
 has '^1 finding in'

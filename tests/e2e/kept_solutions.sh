@@ -77,6 +77,7 @@ no_handout_has_a_solution() {
 }
 
 no_autograder_for_classroom_50_has_a_solution() {
+    thorough || return
     local name
     for name in $(lab_names); do
         holds "$name gets its autograders" "$lab" autograder "$case_folder/$name" --lab "$name"

@@ -47,6 +47,7 @@ plant base/x.c 'include: base/ may not include sim/sim.h' "$head
 #include \"sim/sim.h\""
 plant labrpc/x.c 'include: sim/sched.h is internal to sim/' "$head
 #include \"sim/sched.h\""
+thorough || facts_exit
 plant sim/x.c '' "$head
 #include \"sim/image/elf.h\"
 #include \"sim/race/race.h\"

@@ -29,6 +29,8 @@ has '^  as TestFailAgree2B: a server voted for a candidate'
 if needs chromedriver 'the pages' && needs npm 'the pages'; then
     holds 'axe-core is installed' tests/support/npm_install.sh "$scratch/axe"
     tally /usr/bin/python3 -B tests/support/class_pages.py "$lab" "$scratch/axe/node_modules/axe-core/axe.min.js"
+
+    thorough || facts_exit
     tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" $((9 * EFFORT))
 fi
 facts_end

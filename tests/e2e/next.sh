@@ -78,6 +78,8 @@ expect 2 'kvraft is not empty' in_lab . lab NAME=kvraft
 expect 2 "'nothing' is not among the labs that can be added: .* lock " in_lab . lab NAME=nothing
 rejects 'is not empty' new --lab kvraft "$scratch"
 
+thorough || facts_exit
+
 stops_at kvraft 'a single server answers a get'
 has '\.\./raft\.c'
 has '^This task assumes that you have finished: raft\.$'

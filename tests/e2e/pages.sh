@@ -106,6 +106,7 @@ the_picture_of_why_opens_with_its_screen() {
 }
 
 nothing_covers_or_hides_anything() {
+    thorough || return
     in_browser layouts.py 1
 }
 

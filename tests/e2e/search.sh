@@ -53,6 +53,8 @@ shows 0 '^nothing found: the schedules of up to 3 steps' \
 shows 0 '^nothing found in the schedules of up to [23] steps, and in some of' \
     search --states 300
 
+thorough || facts_exit
+
 shows 0 '^ *nothing found in the schedules' grade search --lab raft --search 300 \
     --json "$scratch/report.json"
 has '^ *also with one late request or reply of a vote \(elect, stand, release\): '

@@ -150,6 +150,7 @@ some_seeds_delay_the_messages() {
 }
 
 a_bug_that_needs_a_delay_fails_and_shrinks() {
+    thorough || return
     (cd "$root" && tests/stages/cut.sh fullraft reads) >full.c
     patch -s -o again.c full.c "$cases/again.patch"
     local story=(--lab fullraft --servers 3 --partition leader@3s-4s --partition leader@6s-7s --partition leader@9s-10s)

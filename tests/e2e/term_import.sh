@@ -92,6 +92,7 @@ each_stored_batch_keeps_its_score_and_takes_a_correction() {
 }
 
 each_stored_batch_keeps_its_seeds_and_is_open_to_appeal() {
+    thorough || return
     local release report=reports/ada/report.json count=0 this_build=$lab
     for release in "$root"/build/stored/*/; do
         stored_batch "$(basename "$release")"
@@ -374,6 +375,7 @@ imports_or_says_why() {
 }
 
 one_lost_or_damaged_file_gives_the_same_grades_or_a_message() {
+    thorough || return
     local term batches damaged file files right
     for term in f1c6599 sections; do
         if [ $term = sections ]; then
@@ -400,6 +402,7 @@ one_lost_or_damaged_file_gives_the_same_grades_or_a_message() {
 }
 
 the_same_import_finishes_after_a_kill_or_a_full_disk() {
+    thorough || return
     local fault n
     build_failing
     for fault in KILL_AT FULL_AT; do

@@ -560,6 +560,7 @@ each_deadline_has_seeds_that_nothing_else_reveals() {
 }
 
 a_damaged_record_gives_the_same_scores_or_a_message() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-06
     sheet 2B && upload 11 'Ada Ash' ada 02-15
     grades 30/0
@@ -585,6 +586,7 @@ a_damaged_record_gives_the_same_scores_or_a_message() {
 # ---- Interruptions ----
 
 the_same_command_finishes_after_a_kill_or_a_full_disk() {
+    thorough || return
     cc -D_GNU_SOURCE -shared -fPIC -o failing.so "$root/tests/e2e/failing_batch.c" || return
     sheet 2A && upload 1 'Ada Ash' ada 02-06
     grades 24/0

@@ -68,15 +68,16 @@ ROWS += \
         sh -ec 'for lab in $(LABAPI_LABS); do ./raftlab mutants --lab $$$$lab; done') \
     $(call uncounted,bench,,make -s bench) \
     $(call uncounted,bench-cluster,,make -s bench-cluster ROUNDS=1) \
-    $(call stage,effort,,make -s check-all EFFORT=5)
+    $(call stage,effort,,make -s check-all THOROUGH=1 EFFORT=5)
 
 # On two slow cores, some rows take hours.
 $(ROWS:%=check-%): export STAGE_LIMIT_S := 43200
+$(ROWS:%=check-%): export THOROUGH := 1
 
 ##@ Release
 
 # One after the other, because the benchmarks need an idle machine.
-check-release: ## run check-all with EFFORT=5, and test other builds and systems; as root
+check-release: ## run every test with EFFORT=5, and test other builds and systems; as root
 	@tools/stages.sh forget $(ROWS)
 	-@for row in $(ROWS); do SUM_LATER=yes $(MAKE) -s DEV=1 CI=true check-$$row; done
 	@CI=true tools/stages.sh sum $(ROWS)

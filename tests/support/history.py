@@ -48,9 +48,9 @@ def finish(batch):
 
 
 def compilers(pid):
-    """The processes cc1 among the descendants of a process."""
+    """The descendants of a process that compile raft.c, and not a probe of the compiler."""
     with contextlib.suppress(OSError):
-        if Path(f"/proc/{pid}/comm").read_text() == "cc1\n":
+        if Path(f"/proc/{pid}/comm").read_text() == "cc1\n" and b"raft.c" in Path(f"/proc/{pid}/cmdline").read_bytes():
             yield pid
         for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
             yield from compilers(int(child))

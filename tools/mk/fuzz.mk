@@ -49,7 +49,7 @@ build/fuzz/fuzz_traft_saved build/fuzz/fuzz_traft_wire: FUZZ_LIBS := -lprotobuf-
 build/fuzz/fuzz_verdict: \
     $(call fuzzed,sim/image/mangled.c tester/run/process/*.c tester/cluster/harness/steps.c \
         tester/cluster/harness/mistakes.c tester/cluster/harness/verdict.c tester/cluster/tape/settings_table.c \
-        tester/cluster/harness/gaps.c tester/run/setup/code_ran.c tester/run/setup/policy.c \
+        tester/cluster/harness/gaps.c tester/run/setup/code_ran.c tester/run/setup/policy.c tester/run/cage/dialect.c \
         $(patsubst %,tester/run/report/%.c,causes coverage findings passes \
             print print_failure print_replay print_servers print_table report \
             results rules))
@@ -86,7 +86,7 @@ build/fuzz/o/build/gen/labs.o: EXTRA := -w
 build/fuzz/fuzz_description: $(call fuzzed,tester/run/rubric/description*.c tester/run/rubric/json_file.c)
 build/fuzz/fuzz_description: FUZZ_LIBS := -ljansson
 
-build/fuzz/fuzz_course: $(call fuzzed,tester/run/rubric/*.c tester/run/cage/compiler.c)
+build/fuzz/fuzz_course: $(call fuzzed,tester/run/rubric/*.c tester/run/cage/compiler.c tester/run/cage/dialect.c)
 build/fuzz/fuzz_course: FUZZ_LIBS := -ljansson -lsodium
 
 build/fuzz/fuzz_tape: \

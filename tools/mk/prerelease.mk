@@ -19,7 +19,7 @@ SANITIZED := batch_defaults class decisions downloads hunt shrink term_accidents
 ROWS := \
     $(call unit_stages,asan,$(UNITS_OF_TESTER)) \
     $(foreach s,$(SANITIZED),$(call stage,$(s)-asan,$(call needs_of,$(s)) program-asan build/asan/raft-race.so,\
-        lab=$$$$PWD/tests/support/sanitized.sh tests/e2e/$(s).sh)) \
+        THOROUGH= lab=$$$$PWD/tests/support/sanitized.sh tests/e2e/$(s).sh)) \
     $(foreach v,clang tsan,$(call unit_stages,$(v),$(notdir $(units_$(v))))) \
     $(call stage,clang-hashes,recorded-clang,CC=$(CLANG) tools/platforms/hashes.sh build/clang/raftlab) \
     $(call stage,all-builds,,make -s determinism) \
@@ -66,6 +66,7 @@ ROWS += \
     $(call mutant_tool,marks,marks.py 15) \
     $(call uncounted,mechanical-mutants,raftlab,\
         sh -ec 'for lab in $(LABAPI_LABS); do ./raftlab mutants --lab $$$$lab; done') \
+    $(call uncounted,fault-reasons,raftlab,tools/docs/faults.py --seeds 100000) \
     $(call uncounted,bench,,make -s bench) \
     $(call uncounted,bench-cluster,,make -s bench-cluster ROUNDS=1) \
     $(call stage,effort,,make -s check-all THOROUGH=1 EFFORT=5)

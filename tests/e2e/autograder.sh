@@ -102,10 +102,14 @@ gradescope() {
 }
 
 score='(.score // ([.tests[].score] | add))'
-deploy LAB=raft MINUTES=40
-gradescope namespaces $compact
-json_holds "a right Raft earns all of the default rubric" "$results" \
-    "($score - ([.tests[].max_score] | add) | fabs) < 0.001"
+
+# The default dialect is C23, for which a borrowed compiler may be too old.
+if [ -n "$suite" ]; then
+    deploy LAB=raft MINUTES=40
+    gradescope namespaces $compact
+    json_holds "a right Raft earns all of the default rubric" "$results" \
+        "($score - ([.tests[].max_score] | add) | fabs) < 0.001"
+fi
 
 mkdir -p "$scratch"/{staff,repository/{raft,0-warmup}}
 head -c 32 /dev/urandom >"$scratch/staff/key"
@@ -146,12 +150,15 @@ echo '#include "all.h"' >"$scratch/headers/raft.c"
 gradescope namespaces,landlock "$scratch/headers"
 json_holds "a submission's own header is found" "$results" "$score == 4"
 
-{ cat $compact && echo 'void *nothing = nullptr;'; } >"$scratch/newer.c"
-for lacks in namespaces namespaces,landlock; do
-    gradescope $lacks "$scratch/newer.c"
-    json_holds "without $lacks, code in the other dialect is told so" "$results" \
-        '.score == 0 and (.output | test("compiles only as C23"))'
-done
+# Only a compiler for C23 can tell this.
+if [ -n "$suite" ]; then
+    { cat $compact && echo 'void *nothing = nullptr;'; } >"$scratch/newer.c"
+    for lacks in namespaces namespaces,landlock; do
+        gradescope $lacks "$scratch/newer.c"
+        json_holds "without $lacks, code in the other dialect is told so" "$results" \
+            '.score == 0 and (.output | test("compiles only as C23"))'
+    done
+fi
 
 mkdir "$scratch/objects"
 cp tests/zoo/objects/raft.cpp "$scratch/objects"

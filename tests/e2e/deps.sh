@@ -93,6 +93,7 @@ printf '%s\n' '#include <string.h>' 'char *dot(const char *s);' 'static int unus
 expect 0 'warning: .*unused' probe CI=true DEV=
 expect 2 'error: .*unused' probe DEV=1
 has 'error: .*discards.* qualifier'
+thorough || facts_exit
 
 # ---- Ubuntu's compilers fortify the functions of libc that sim/calls defines ---
 

@@ -34,12 +34,14 @@ reports() {
     is_brief
 }
 
-plant causes/604
-shows 1 '^  hint .*: at [0-9.]+ s server . restarted from a snapshot' \
-    why TestSnapshotRecover3B --seed 1 --seconds 3600 --impl "$so" -o "$scratch/why.html" --verbose
-plant kv/11
-reports 'got the reply {done: false} to N calls to server N' test TestOnePartition3A
-has '^  observed: since .*, no call from clerks to servers'
+if thorough; then
+    plant causes/604
+    shows 1 '^  hint .*: at [0-9.]+ s server . restarted from a snapshot' \
+        why TestSnapshotRecover3B --seed 1 --seconds 3600 --impl "$so" -o "$scratch/why.html" --verbose
+    plant kv/11
+    reports 'got the reply {done: false} to N calls to server N' test TestOnePartition3A
+    has '^  observed: since .*, no call from clerks to servers'
+fi
 
 # ---- Every command says the same ----
 plant causes/44

@@ -326,7 +326,7 @@ if needs eslint && needs npm; then
 fi
 
 # clang-tidy's success is remembered, but not once a header has changed.
-if needs clang-tidy-22; then
+if thorough && needs clang-tidy-22; then
     cp .clang-tidy "$tree" && echo '#define PARTS 2' >"$tree/parts.h"
     printf '#include "parts.h"\nint part(int all) { int parts = PARTS; return all / parts; }\n' >"$tree/part.c"
     holds 'a clean source passes' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh

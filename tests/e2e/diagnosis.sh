@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# needs: plugins/*.so
+# needs: plugins/*.so build/ucontext/raftlab
 #
 # Reports on code under test: each kind of mistake, planted once in a plug-in
 # (tests/plugins/bad), is named with the right words, thread, server, file and
@@ -82,6 +82,11 @@ plugin=shares_reply
 says '^memory error ' 'passes message.value .*puts in its reply is freed'
 ! grep -qF 'was in ?' "$out"
 fact "$plugin: a place that is unknown is left out" $?
+plugin='a handler that keeps its arguments'
+sed 's/reply->value = rf->value;/rf->value = args->value;/; s/args = {0}/args = {rf->value}/' \
+    tests/plugins/bad/shares_reply.c >"$scratch/keeps_arguments.c"
+"$lab" test TestInitialElection2A --impl "$scratch/keeps_arguments.c" >"$out" 2>&1 </dev/null
+says '^memory error ' 'passes message.value .*the arguments of a handler are yours until it returns'
 "$lab" test TestOrderlyEnd --impl "$build/plugins/leaks.so" \
     >"$out" 2>&1 </dev/null
 plugin=leaks

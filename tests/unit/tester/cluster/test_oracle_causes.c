@@ -44,7 +44,7 @@ static void tear_down(void)
 
 static struct labrpc_stamp send_from(int host)
 {
-    struct labrpc_stamp stamp;
+    struct labrpc_stamp stamp = {.sender = host};
     oracle_sends(oracle, host, &stamp);
     return stamp;
 }

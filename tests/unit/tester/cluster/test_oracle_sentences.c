@@ -244,7 +244,7 @@ END_TEST
 
 static void message(int from, int to)
 {
-    struct labrpc_stamp stamp;
+    struct labrpc_stamp stamp = {.sender = from};
     oracle_sends(oracle, from, &stamp);
     oracle_receives(oracle, to, &stamp);
 }

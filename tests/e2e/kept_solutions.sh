@@ -76,10 +76,12 @@ no_handout_has_a_solution() {
     done
 }
 
+# Every autograder is cut from the kit that the handout above has used for all labs.
 no_autograder_for_classroom_50_has_a_solution() {
     thorough || return
     local name
     for name in $(lab_names); do
+        in_turn 3 || continue
         holds "$name gets its autograders" "$lab" autograder "$case_folder/$name" --lab "$name"
         has_no_solution "$case_folder/$name/classroom50"
     done

@@ -30,6 +30,9 @@ END
     sed 's/^    reply->vote_granted = grant;/    reset_election_timer(rf);\n&/' | tee a/{ada,bo}.c >b/ada.c
 echo typo >a/cy.c
 
+# Without the time of submission, a grade says that it has deducted nothing.
+shows 1 '^deadlines were not applied' grade --rubric rubric.json --impl a/ada.c --no-judge --report untimed.json
+
 # begin <course> [filter for the rubric]: makes a term, which the next functions are about.
 begin() {
     course=$1

@@ -76,6 +76,11 @@ rm report.json
 shows 1 "$again" "${grade[@]}" --impl "$root/course/labs/raft/raft.c"
 holds 'it writes no report' test ! -e report.json
 
+# A hidden test cannot be repeated on sources, so an older failure must not stand in for it.
+jq '.parts[0].visibility = "hidden"' rubric.json >hidden.json
+shows 1 "$again" grade --no-judge --brief --failed-first --rubric hidden.json --impl "$root/course/labs/raft/raft.c"
+holds 'the older failure is forgotten' test ! -e "$XDG_STATE_HOME/raftlab/last-failure.json"
+
 echo 'int typo(' >broken.c
 shows 1 '^total +0 ' "${grade[@]}" --impl broken.c
 for damaged in '' '{"command": "grade", "status": "graded", "losses": [7, {}], "tests": {"name": 1}}'; do

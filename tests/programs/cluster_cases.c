@@ -416,6 +416,9 @@ int main(int argc, char **argv)
     if (strcmp(name, "no_run") == 0) {
         end_while_bound(NULL);
     }
+    if (strcmp(name, "fails_without_run") == 0) {
+        raftlab_fail("too early");
+    }
     for (size_t i = 0; i < COUNT(cases); i++) {
         if (strcmp(name, cases[i].name) == 0) {
             return run_case(&cases[i], real, runs);

@@ -174,6 +174,19 @@ START_TEST(damaged_snapshots_are_found)
 }
 END_TEST
 
+START_TEST(a_snapshot_covers_the_indexes_up_to_its_own)
+{
+    struct bytes snapshot = bytes_of_text("state");
+    ck_assert(!oracle_may_cover(oracle, snapshot, 1));
+
+    oracle_snapshot_made(oracle, 9, snapshot);
+    ck_assert(oracle_may_cover(oracle, snapshot, 8));
+    ck_assert(oracle_may_cover(oracle, snapshot, 9));
+    ck_assert(!oracle_may_cover(oracle, snapshot, 10));
+    ck_assert(!oracle_may_cover(oracle, bytes_of_text("other"), 9));
+}
+END_TEST
+
 /* ---- Terms --------------------------------------------------------------*/
 
 static void apply_in_term(int server, uint64_t index, uint64_t term)
@@ -238,6 +251,7 @@ SUITE(tester_oracle_apply)
     tcase_add_test(snapshots, a_snapshot_that_takes_the_service_back_is_found);
     tcase_add_test(snapshots, a_snapshot_of_another_index_is_found);
     tcase_add_test(snapshots, damaged_snapshots_are_found);
+    tcase_add_test(snapshots, a_snapshot_covers_the_indexes_up_to_its_own);
     tcase_add_loop_test(snapshots,
                         a_snapshots_term_lies_between_those_of_its_neighbours,
                         0, 12);

@@ -18,10 +18,11 @@ cp "$2/use.h" .
 # The tests are recompiled without debug information, which would reveal the
 # omitted ones, and in sections, so that the linker drops their helpers.
 # shellcheck disable=SC2016 # for the inner shell
-printf '%s\n' tester/labs/*.c tester/labs/*/*.c "$2"/*.c |
-    xargs -d '\n' -n 1 -P "$(nproc)" sh -c "${cache:+ccache }$CC $(<../cflags)"' -w -O1 -g0 -DRAFTLAB_HANDOUT \
-        -ffunction-sections -fdata-sections -include use.h \
-        -c "$2" -o "$1/$(printf %s "${2#"$0"}" | tr / -).o"' "$2" "$objects"
+for source in tester/labs/*.c tester/labs/*/*.c "$2"/*.c; do
+    name=${source#"$2"}
+    printf '%s\n' "$source" "$objects/${name//\//-}.o"
+done | xargs -d '\n' -n 2 -P "$(nproc)" sh -c "${cache:+ccache }$CC $(<../cflags)"' -w -O1 -g0 -DRAFTLAB_HANDOUT \
+    -ffunction-sections -fdata-sections -include use.h -c "$0" -o "$1"'
 
 # Only optimization at link time drops the strings and rules of a helper that is not
 # static. clang cannot do that with every linker.

@@ -80,10 +80,12 @@ shows 1 'phases.*completed' why TestMRStragglers --seed 1 --course "$course" --i
 has_no 'not shown'
 
 # Each mechanical mutant of a reference is killed, or harmless.json says why it is harmless.
-# Each unit of effort tries six lines, from the middle of the first source.
+# Each unit of effort tries six lines. Not every line has a mutant, so they begin at the first
+# comparison after the middle of the first source.
 for name in $(tools/manifest.sh labapi); do
     sources=("course/labs/$name"/solution/*.c)
-    first=$(($(wc -l <"${sources[0]}") / 2))
+    middle=$(($(wc -l <"${sources[0]}") / 2))
+    first=$(awk -v middle=$middle 'NR >= middle && / [=!]= / { print NR; exit }' "${sources[0]}")
     shows 0 'killed' mutants --lab "$name" "${sources[0]##*/}:$first-$((first + 6 * EFFORT - 1))"
 done
 facts_end

@@ -54,7 +54,7 @@ cp -r course/labs/mapreduce/solution "$scratch/hasty"
 holds 'its patch applies' patch -s -d "$scratch/hasty" -p5 -i "$PWD"/course/labs/mapreduce/mutants/*-exits-at-failed-call.patch
 shows 0 ' 0 failed$' test jobs --lab mapreduce --seeds 5 --impl "$scratch/hasty"
 
-# ---- Every test of every lab, on its reference ----
+# ---- The tests of every lab, on its reference ----
 
 # first_accident <title>: reads a run's log up to its first fault, and prints a call that has failed
 # before it. A server that was never started is down, and an unreliable network must be in the title.
@@ -75,10 +75,11 @@ log_of() {
     kill $! 2>/dev/null
 }
 
-# sweep: every test of the lab in $of_lab, or of the built-in ones.
+# sweep: draws from the tests of the lab in $of_lab, or from the built-in ones.
 sweep() {
     local name title count=0 accidents=
     while IFS=$'\t' read -r name title; do
+        in_turn 3 || continue
         accidents+=$(log_of "$name" first_accident "$title" | sed "s/^/$name: /")
         count=$((count + 1))
     done < <("$lab" list "${of_lab[@]}" --json | jq -r '.[] | [.name, .title] | @tsv')

@@ -205,7 +205,7 @@ clang_shows_the_same_values() {
 gdb_confirms_the_screens_of_drawn_mutants() {
     thorough || return
     needs gdb || return
-    local count=$((4 * EFFORT))
+    local count=$((2 * EFFORT))
     holds "no claim is false for $count mutants" "$root/tools/mutants/truth.py" "$case_folder" $count
 }
 

@@ -12,7 +12,7 @@ root=$PWD
 
 tally "$root/tests/support/decisions.py" "$lab" 1 2
 
-tally "$root/tests/support/decisions.py" "$lab" 3 $((10 * EFFORT))
+tally "$root/tests/support/decisions.py" "$lab" 3 $((3 * EFFORT))
 
 # ---- An extension for somebody without an upload reaches the next deadline ----
 

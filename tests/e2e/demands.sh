@@ -36,9 +36,7 @@ holds 'the printer of the tables builds' "${compile[@]}" -Ibuild/include -ffunct
 "$scratch/step_table" >"$scratch/table"
 counted rows "$(wc -l <"$scratch/table")" "$(cat tester/cluster/scenario/format/{,like_}steps.def | grep -c '^STEP')"
 
-worst='^(raft-progress|paxos|timed-raft|steered|groups)'
-! thorough || worst=.
-tally python3 -B tests/support/fair_demands.py "$lab" "$scratch/table" "$scratch" --worst "$worst" --mixtures $((3 * EFFORT))
+tally python3 -B tests/support/fair_demands.py "$lab" "$scratch/table" "$scratch" --thirds "$EFFORT" --mixtures $((3 * EFFORT))
 thorough || facts_exit
 
 # ---- A fair scenario shrinks to a fair one ----

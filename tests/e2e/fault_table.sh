@@ -5,7 +5,8 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 table=tools/docs/faults.py
 
-holds 'every fault takes effect in every lab, or has a reason' $table
+# The table plays runs until each fault has occurred. More effort adds runs that might contradict a reason.
+holds 'every fault takes effect in every lab, or has a reason that no run contradicts' $table --seeds $((EFFORT - 1))
 
 # edited <jq filter>: the check of one lab, with other reasons.
 edited() {
@@ -15,7 +16,4 @@ edited() {
 expect 1 "^kvsrv: 'crash' took no effect" edited 'map(.faults -= ["crash"])'
 expect 1 "^kvsrv: 'lost message' has a reason" edited 'map(.faults += ["lost message"])'
 expect 1 '^kvsrv: neither its text' edited 'map(.words += " on Sundays")'
-
-thorough || facts_exit
-holds 'no run contradicts a reason' $table --seeds "$EFFORT"
 facts_end

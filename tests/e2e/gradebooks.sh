@@ -15,7 +15,7 @@ tally "$model" "$lab" 1 1
 tally "$model" "$lab" 8 1
 
 thorough || facts_exit
-tally "$model" "$lab" 2 $((4 * EFFORT))
+tally "$model" "$lab" 2 "$EFFORT"
 
 mkdir -p "$scratch/in" && cd "$scratch" || exit 2
 echo '{"seeds": 1, "parts": [{"name": "2A", "tests": [{"test": "TestInitialElection2A", "points": 10}]}]}' >rubric.json

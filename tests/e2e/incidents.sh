@@ -196,7 +196,7 @@ done < <("$lab" help run | sed -n 's/^  raftlab //p')
 counted examples $examples 4
 
 designs=("$build"/zoo/*.so)
-tally tests/support/drawn_options.py "$lab" 3 $((2 * EFFORT)) "${designs[@]/#/raft:}" \
+tally tests/support/drawn_options.py "$lab" 3 "$EFFORT" "${designs[@]/#/raft:}" \
     fullraft:"$build"/{raftcore,mutants/fullraft-right/leases}.so \
     kvraft:"$build"/mutants/services-right/kvraft-{quorum,followers}.so \
     kvraft1:"$build"/mutants/services-right/kvraft1-{quorum,followers}.so

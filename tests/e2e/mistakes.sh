@@ -18,7 +18,7 @@ holds 'each story that removes a rule belongs to one kind' \
 # ---- The terminal, a grade and its files ----
 
 if thorough; then
-    tally python3 -B tests/support/mistake_views.py "$seed" 0 4
+    tally python3 -B tests/support/mistake_views.py "$seed" $((EFFORT == 1 ? 4 : 0)) $((2 * EFFORT))
 else
     tally python3 -B tests/support/mistake_views.py "$seed" 1 0
 fi
@@ -35,6 +35,6 @@ if ! thorough; then
 elif needs chromedriver 'the pages' && needs npm 'the pages'; then
     holds 'axe-core is installed' tests/support/npm_install.sh "$scratch/axe"
     tally /usr/bin/python3 -B tests/support/class_pages.py "$lab" "$scratch/axe/node_modules/axe-core/axe.min.js"
-    tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" 9
+    tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" $((5 * EFFORT))
 fi
 facts_end

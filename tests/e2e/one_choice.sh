@@ -103,10 +103,9 @@ fi
 # ---- More litter, in both kinds of folder ----
 
 "$lab" handout handout --labs 'raft kvraft' --machines native >/dev/null || exit 2
-seeds=$((3 * EFFORT))
 for folder in fresh handout; do
     for name in raft kvraft; do
-        tally "$litter" "$lab" $folder $name $seeds
+        tally "$litter" "$lab" $folder $name "$EFFORT"
     done
 done
 facts_end

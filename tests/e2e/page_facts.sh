@@ -15,7 +15,7 @@ root=$PWD
 cd "$scratch" || exit 2
 
 if needs chromedriver 'the facts on the pages'; then
-    tally /usr/bin/python3 -B "$root/tests/support/page_facts.py" "$lab" 2 40
+    tally /usr/bin/python3 -B "$root/tests/support/page_facts.py" "$lab" 2 $((20 * EFFORT))
     tally /usr/bin/python3 -B "$root/tests/support/play_captions.py" "$lab"
 fi
 facts_end

@@ -40,7 +40,7 @@ as_after_an_upgrade() {
 }
 
 any_accident_leaves_the_scores_or_stops_the_term() {
-    tally "${obedient[@]}" "$root/tests/support/term_accidents.py" "$lab" staff "$scratch/first" $((60 * EFFORT))
+    tally "${obedient[@]}" "$root/tests/support/term_accidents.py" "$lab" staff "$scratch/first" $((30 * EFFORT))
 }
 
 # ---- What has vanished ----

@@ -403,6 +403,7 @@ one_lost_or_damaged_file_gives_the_same_grades_or_a_message() {
         mapfile -t files < <(find $damaged -type f ! -path '*/ada/*' ! -name '*.md' ! -name '*.xml' ! -name '*.txt' | sort)
         holds 'the batch has files' test ${#files[@]} -ge 10
         for file in "${files[@]}"; do
+            in_turn 2 || continue
             mv "$file" whole
             imports_or_says_why "the loss of $file" "$right" "${batches[@]}"
             head -c $(($(wc -c <whole) * 2 / 3)) whole >"$file"

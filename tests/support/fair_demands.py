@@ -1,17 +1,16 @@
 #!/usr/bin/python3
 """Checks that a correct solution passes any faults that are followed by a demand.
 
-Usage: fair_demands.py PROGRAM TABLE FOLDER [--worst REGEX] [--mixtures N] [--seed N]
+Usage: fair_demands.py PROGRAM TABLE FOLDER [--thirds N] [--mixtures N] [--seed N]
 
 TABLE is the output of tests/e2e/step_table.c. Any row that is not listed below counts as a fault, so a new step is tested
-without a change here. The frames whose names match --worst get each fault alone, on all servers and at its limits.
+without a change here. Each fault is played alone, on all servers and at its limits, in --thirds of every three frames that can have it.
 Every frame gets N mixtures. A failure prints its scenario, for "raftlab run".
 """
 import argparse
 import itertools
 import json
 import random
-import re
 import subprocess
 import sys
 from pathlib import Path
@@ -174,11 +173,10 @@ def check_frames(player, table):
             player.count(any(is_fault_of(frame, row) for frame in frames), "no frame has", row["word"])
 
 
-def play_worst(player, frame, rows, seed):
-    for row in rows:
-        for steps in worst_faults(frame, row):
-            scenario = scenario_of(frame, [(1500, steps), (10, frame.work), (1500, frame.end)])
-            player.judge(player.play(frame, scenario, seed))
+def play_worst(player, frame, row, seed):
+    for steps in worst_faults(frame, row):
+        scenario = scenario_of(frame, [(1500, steps), (10, frame.work), (1500, frame.end)])
+        player.judge(player.play(frame, scenario, seed))
 
 
 def play_mixture(player, frame, rows, seed):
@@ -197,7 +195,7 @@ def main():
     parser.add_argument("program")
     parser.add_argument("table", type=Path)
     parser.add_argument("folder", type=Path)
-    parser.add_argument("--worst", default="^$")
+    parser.add_argument("--thirds", type=int, default=3)
     parser.add_argument("--mixtures", type=int, default=0)
     parser.add_argument("--seed", type=int, default=1)
     args = parser.parse_args()
@@ -205,10 +203,15 @@ def main():
     player = Player(args.program, args.folder)
 
     check_frames(player, table)
+    for row in table:
+        frames = [frame for frame in FRAMES if is_fault_of(frame, row)]
+        random.Random(f"{row['word']} {args.seed}").shuffle(frames)
+        for turn, frame in enumerate(frames):
+            if turn % 3 < args.thirds:
+                play_worst(player, frame, row, args.seed)
+
     for frame in FRAMES:
         rows = [row for row in table if is_fault_of(frame, row)]
-        if re.search(args.worst, frame.name):
-            play_worst(player, frame, rows, args.seed)
         for seed in range(args.seed, args.seed + args.mixtures):
             play_mixture(player, frame, rows, seed)
 

@@ -17,11 +17,7 @@ holds 'each story that removes a rule belongs to one kind' \
 
 # ---- The terminal, a grade and its files ----
 
-if thorough; then
-    tally python3 -B tests/support/mistake_views.py "$seed" $((EFFORT == 1 ? 4 : 0)) $((2 * EFFORT))
-else
-    tally python3 -B tests/support/mistake_views.py "$seed" 1 0
-fi
+tally python3 -B tests/support/mistake_views.py "$seed" $((EFFORT == 1 ? 4 : 0)) $((2 * EFFORT))
 
 patch -so "$scratch/voter.c" tests/plugins/compact/raft.c tests/mutants/student/14-*.patch
 shows 1 '^a server voted for a candidate whose log .*: 2 tests fail' \
@@ -30,9 +26,7 @@ has '^  as TestFailAgree2B: a server voted for a candidate'
 
 # ---- The pages ----
 
-if ! thorough; then
-    tally python3 -B tests/support/class_pages.py "$lab"
-elif needs chromedriver 'the pages' && needs npm 'the pages'; then
+if needs chromedriver 'the pages' && needs npm 'the pages'; then
     holds 'axe-core is installed' tests/support/npm_install.sh "$scratch/axe"
     tally /usr/bin/python3 -B tests/support/class_pages.py "$lab" "$scratch/axe/node_modules/axe-core/axe.min.js"
     tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" $((5 * EFFORT))

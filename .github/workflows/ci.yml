@@ -15,14 +15,14 @@ jobs:
       matrix:
         command: >-
           ${{ fromJSON(github.event.schedule && '[
-            "make check-all EFFORT=2",
+            "make check-all THOROUGH=1 EFFORT=2",
             "make -k check-other_builds check-clang-hashes check-asan-tester check-asan-embed check-tsan-sim check-tsan-hosts",
             "make -k check-class-asan check-shrink-asan check-hunt-asan check-term_record-asan",
             "make -k check-arm64 check-arm64-switch check-handout_machines",
             "make -k check-attacks check-whole-handout check-bare-autograder",
             "make check-all-builds",
             "make check-sid"
-          ]' || '[".ci/run"]') }}
+          ]' || '[".ci/run", "make check-all THOROUGH=1"]') }}
     steps:
       - uses: actions/checkout@v7
         with:

@@ -168,26 +168,6 @@ json_holds "without a cage for the compiler, C++ is graded too" "$results" \
     "$score == 4 and (.output | test(\"with libstdc\"))"
 gradescope namespaces $compact 2027-03-01
 json_holds "what is late earns 0" "$results" "$score == 0"
-sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \
-    $compact >"$scratch/hog.c"
-gradescope namespaces "$scratch/hog.c"
-json_holds "what takes all memory earns 0" "$results" "$score == 0"
-# That one may reach its own limit between two looks. This one waits to be killed.
-grow='for (int i = 0; i < 800000; i++) __builtin_memset(malloc(1000), 1, 1000);'
-sed "s/^    restore(rf);/$grow for (;;) {}/" $compact >"$scratch/large.c"
-gradescope namespaces "$scratch/large.c"
-json_holds "what the container has no room for earns 0, and is told why" "$results" \
-    "$score == 0 and (tojson | test(\"more than 512 MiB\"))"
-# So many seeds that no machine is done in time.
-rubric=$home/source/raftlab/rubrics/raft.json
-jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"
-# A slow machine gets more time, until the first test fits into it.
-for minutes in 0.75 1.5 4 12; do
-    echo "{\"labs\": [\"raft\"], \"minutes\": $minutes}" >"$home/source/settings.json"
-    gradescope namespaces $compact
-    ! is_true "$score > 0" "$results" || break
-done
-json_holds "when time runs out, what was earned stays" "$results" "$score == 1"
 
 ! grep -rlE 'covert|TestFailAgree2B' "$scratch/made/classroom50" >"$out"
 fact "the bundle for Classroom 50 has no secret" $?
@@ -210,4 +190,27 @@ fact "all release assets are there" $?
 { unzip -l "$checkout/raftlab-failures.zip" && cat "$checkout/release-body.md"; } >"$out"
 has 'TestRejoin2B.html'
 has '^## Preview: 2 of 3 points'
+
+thorough || facts_exit
+
+sed 's/^    restore(rf);/for (;;) __builtin_memset(malloc(1 << 20), 1, 1 << 20);/' \
+    $compact >"$scratch/hog.c"
+gradescope namespaces "$scratch/hog.c"
+json_holds "what takes all memory earns 0" "$results" "$score == 0"
+# That one may reach its own limit between two looks. This one waits to be killed.
+grow='for (int i = 0; i < 800000; i++) __builtin_memset(malloc(1000), 1, 1000);'
+sed "s/^    restore(rf);/$grow for (;;) {}/" $compact >"$scratch/large.c"
+gradescope namespaces "$scratch/large.c"
+json_holds "what the container has no room for earns 0, and is told why" "$results" \
+    "$score == 0 and (tojson | test(\"more than 512 MiB\"))"
+# So many seeds that no machine is done in time.
+rubric=$home/source/raftlab/rubrics/raft.json
+jq '.parts[0].tests[1:][].seeds = 100000' "$rubric" >"$out" && cp "$out" "$rubric"
+# A slow machine gets more time, until the first test fits into it.
+for minutes in 0.75 1.5 4 12; do
+    echo "{\"labs\": [\"raft\"], \"minutes\": $minutes}" >"$home/source/settings.json"
+    gradescope namespaces $compact
+    ! is_true "$score > 0" "$results" || break
+done
+json_holds "when time runs out, what was earned stays" "$results" "$score == 1"
 facts_end

@@ -106,6 +106,7 @@ check_way() {
 # What it cannot.
 check_all() {
     check_way "$1"
+    [ -z "$way" ] || thorough || return 0
     run 0 compiled split
     run 0 compiled mine/election.c
     run 0 compiled mine/election.c --race
@@ -118,9 +119,9 @@ check_all() {
     steals '#include "/dev/stdin"'
     steals '#include <raft/raft.h>'
     steals "__asm__(\".incbin \\\\\"$build/raft.so\\\\\"\");"
-    check_names
-    check_repeatable
-    if needs clang; then
+    ! thorough || check_names
+    ! thorough || check_repeatable
+    if thorough && needs clang; then
         settings+=(CC=clang)
         check_names
         run 0 compiled mine
@@ -144,11 +145,11 @@ else
     check_all landlock
 fi
 way='setpriv --reuid 65534 --regid 65534 --clear-groups'
-if [ "$(id -u)" = 0 ] && has_bubblewrap; then
+if thorough && [ "$(id -u)" = 0 ] && has_bubblewrap; then
     check_way bubblewrap
     way="$without_bubblewrap $way"
     check_way landlock
-elif [ "$(id -u)" = 0 ]; then
+elif thorough && [ "$(id -u)" = 0 ]; then
     skip "building as nobody" "no usable bwrap for that user"
 fi
 
@@ -170,21 +171,23 @@ fact "a folder that is not there is named" $?
 
 # ---- Unusual temporary folders ------------------------------------------------
 
-# In a compiler's flags, each of these signs can end a path.
-mkdir 'a=b' 'c,d' && echo '#include <raftapi/raftapi.hpp>' >empty.cpp
-for folder in 'a=b' 'c,d'; do
-    holds "TMPDIR is $folder" env TMPDIR="$scratch/$folder" CXX=clang++ "$lab" build empty.cpp -o built/x.so
-    expect 1 '^0$' grep -ca raftlab-build built/x.so
-done
-expect 2 TMPDIR env TMPDIR="$scratch/none" "$lab" build mine -o built/x.so
+if thorough; then
+    # In a compiler's flags, each of these signs can end a path.
+    mkdir 'a=b' 'c,d' && echo '#include <raftapi/raftapi.hpp>' >empty.cpp
+    for folder in 'a=b' 'c,d'; do
+        holds "TMPDIR is $folder" env TMPDIR="$scratch/$folder" CXX=clang++ "$lab" build empty.cpp -o built/x.so
+        expect 1 '^0$' grep -ca raftlab-build built/x.so
+    done
+    expect 2 TMPDIR env TMPDIR="$scratch/none" "$lab" build mine -o built/x.so
 
-# There is room for the copy and for a small plug-in, but not for this one.
-echo 'char large[8 << 20] = {1};' >large.c
-if needs bwrap 'a disk that fills up' 2; then
-    small=(bwrap --dev-bind / / --size $((4 << 20)) --tmpfs "$TMPDIR"
-        "$sources/tests/support/lacking.sh" namespaces)
-    holds 'a small disk will do' "${small[@]}" "$lab" build mine -o built/x.so
-    expect 2 TMPDIR "${small[@]}" "$lab" build large.c -o built/x.so
+    # There is room for the copy and for a small plug-in, but not for this one.
+    echo 'char large[8 << 20] = {1};' >large.c
+    if needs bwrap 'a disk that fills up' 2; then
+        small=(bwrap --dev-bind / / --size $((4 << 20)) --tmpfs "$TMPDIR"
+            "$sources/tests/support/lacking.sh" namespaces)
+        holds 'a small disk will do' "${small[@]}" "$lab" build mine -o built/x.so
+        expect 2 TMPDIR "${small[@]}" "$lab" build large.c -o built/x.so
+    fi
 fi
 
 # ---- Interrupted --------------------------------------------------------------

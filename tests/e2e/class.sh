@@ -70,6 +70,8 @@ holds 'but its rule' is_true '.tests[] | select(.name == "hidden test 3") | .out
 holds 'a visible test has a picture' test -s $wrong/student/case-overt.json.html
 holds 'and a case' tar -tf $wrong/student/case-overt.json.tar case.json scenario.json tape-tail.jsonl
 
+thorough || facts_exit
+
 mkdir moved && cp ./*.json moved/ && tar -cJf moved/wrong.tar.xz -C class/wrong .
 shows 1 '^total +2.5 of 6.5' grade --impl moved/wrong.tar.xz --rubric moved/rubric.json \
     "${punctual[@]}" --out moved/out -j 3

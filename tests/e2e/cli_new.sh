@@ -41,6 +41,8 @@ run make -C "$scratch/mine" replay
 grep -q 'no failure is remembered' "$err"
 fact "after a grade that passes, make replay has nothing to repeat" $?
 
+thorough || { cli_end; exit; }
+
 # ---- Paths that make or the shell would take apart ----
 
 odd="it's #1, \$5"

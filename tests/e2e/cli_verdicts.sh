@@ -36,6 +36,8 @@ bad() {
 bad lock_order deadlock 'lock'
 bad segfault crash 'segmentation fault'
 
+thorough || { cli_end; exit; }
+
 bad relock deadlock 'mutex|lock'
 bad unlock misuse 'unlock|not held|nobody holds'
 bad endless_loop livelock 'calls? anything|loop|without'

@@ -66,6 +66,7 @@ declare -A runs=(
     [sweep]="$raft -o ../swept"
     [bench]='traft --seeds 2'
 )
+slow='next selftest bench debug'
 further_down='view merge hunt batch term appeal'
 # "mutants" runs only the patches that it names, and "build" only loads.
 runs_no_solution='labs new list flags explain handout autograder rubric build gather similar
@@ -80,7 +81,7 @@ for command in $(sed -nE 's/^(COMMAND|COMMAND_AS|STAFF)\((\w+).*/\2/p' "$root/te
     elif [[ ! -v runs[$command] ]]; then
         grep -qw "$command" <<<"$further_down"
         fact "this script says whether $command runs a solution" $?
-    else
+    elif thorough || ! grep -qw "$command" <<<"$slow"; then
         [ "$command" != debug ] || needs gdb || continue
         read -r -a arguments <<<"${runs[$command]}"
         leads_to_own "$command" "${arguments[@]}"
@@ -187,6 +188,8 @@ enter() { mkdir -p "$home/$1" && cd "$home/$1" || exit 2; }
 enter one && cp "$root/examples/raft/raft.c" "./-Ada's \$raft.c"
 leads_to_own test $raft
 leads_to_own test $raft --impl ../plain/kv.so
+
+thorough || facts_exit
 
 enter windows && sed 's/$/\r/' "$root/examples/raft/raft.c" | iconv -t UTF-16 >Raft.C
 leads_to_own test $raft

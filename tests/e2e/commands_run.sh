@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The README opens with the commands that CI begins with, and CI then runs the whole list.
+# The README opens with the commands that CI begins with, and CI then runs the list.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh

@@ -85,6 +85,8 @@ for wrong in 12 null '""' '"gcc"' '"gcc 12.2"' '"g++ 12"' '"gcc -1"' '"gcc 99999
     rejects '\.compiler: ' rubric --course staff
 done
 
+thorough || facts_exit
+
 # This readelf says that raftlab was built on a system with the glibc in $GLIBC.
 mkdir tools
 cat >tools/readelf <<END

@@ -71,8 +71,10 @@ json_has raft.json "$(part races)[0].races | index(\"TestBackup2B\") and (any(te
 json_has raft.json '[.parts[].name] | index("2D") == null and index("search") == null'
 json_has kvsrv1.json '[.secret, .parts[].tests[].points] == ["the stored course'\''s secret", 12]'
 json_has lock.json '[.parts[].name] | index("lock") and index("kvsrv1") == null'
-shows 0 '^==== lab lock' selftest --course stored --seeds 1
-holds 'selftest tries each lab' test "$(grep -c '^this machine can grade' "$out")" = 4
+if thorough; then
+    shows 0 '^==== lab lock' selftest --course stored --seeds 1
+    holds 'selftest tries each lab' test "$(grep -c '^this machine can grade' "$out")" = 4
+fi
 
 # A later release may lack a member that a course removes.
 echo '{"format": "raftlab-course/1", "std": "c23", "labs": {"raft": {"late_days": null}}}' >new/course.json
@@ -128,14 +130,16 @@ shows 2 '^raftlab: made exists and is no empty folder' "${handout[@]}"
 shows 2 '^raftlab: made exists and is no empty folder' autograder made --course stored --lab raft
 expect 0 '^mine$' cat made/README.md
 rm -r made
-shows 2 'is among the files that students get' handout stored/students/lock --course stored
-shows 2 "the course has no lab 'kvsrv'" handout made --course stored --labs kvsrv
-mkdir stored/students/Raft
-shows 2 'students/Raft is not named after a lab of the course' "${handout[@]}"
-rmdir stored/students/Raft
-ln -s ../../hidden/behind.json stored/students/raft/example.json
-shows 2 'students/raft/example.json must be a readable file or folder, and not a link' "${handout[@]}"
-rm stored/students/raft/example.json
+if thorough; then
+    shows 2 'is among the files that students get' handout stored/students/lock --course stored
+    shows 2 "the course has no lab 'kvsrv'" handout made --course stored --labs kvsrv
+    mkdir stored/students/Raft
+    shows 2 'students/Raft is not named after a lab of the course' "${handout[@]}"
+    rmdir stored/students/Raft
+    ln -s ../../hidden/behind.json stored/students/raft/example.json
+    shows 2 'students/raft/example.json must be a readable file or folder, and not a link' "${handout[@]}"
+    rm stored/students/raft/example.json
+fi
 
 mkdir stored/students/lock stored/students/raft/'more notes'
 echo 'for a later week' >stored/students/lock/README.md
@@ -148,6 +152,8 @@ for file in README.md raft/{README.md,raft.c,'more notes'/-a.txt}; do
 done
 ! grep -rlE "stored course|short log loses|behind\.json|later week" made >"$out" && [ ! -e made/raft/README.md~ ]
 fact 'the secret, the hidden scenario, a later lab and a backup stay behind' $?
+
+thorough || facts_exit
 
 check=(handout made --check --course stored)
 shows 0 'none is there' "${check[@]}"

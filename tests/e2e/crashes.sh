@@ -85,6 +85,7 @@ it_is_also_named_in_a_run_that_passes() {
 }
 
 the_witness_refuses_a_false_value_line_or_message() {
+    thorough || return
     needs gdb || return
     plant divides-by-length $grown/raft.c
     crashes TestBasicAgree2B --seed 1
@@ -99,6 +100,7 @@ the_witness_refuses_a_false_value_line_or_message() {
 }
 
 a_thread_shows_the_comparison_that_let_it_through() {
+    thorough || return
     plant snapshot-boundary $grown/raft.c
     crashes TestSnapshotInstall2D --seed 1
     quotes 'if (rf->next_index[p] < rf->saved.last_included_index)'
@@ -108,6 +110,7 @@ a_thread_shows_the_comparison_that_let_it_through() {
 }
 
 a_loop_shows_only_its_current_round() {
+    thorough || return
     plant applies-one-too-many $grown/raft.c
     crashes TestBasicAgree2B --seed 1
     quotes 'rf->last_applied <= rf->commit_index)'
@@ -116,6 +119,7 @@ a_loop_shows_only_its_current_round() {
 }
 
 a_division_in_a_call_of_the_api_shows_its_divisor() {
+    thorough || return
     plant divides-by-length $grown/raft.c
     crashes TestBasicAgree2B --seed 1
     has 'rf->saved.log_count is 0'
@@ -124,6 +128,7 @@ a_division_in_a_call_of_the_api_shows_its_divisor() {
 }
 
 an_abort_shows_its_condition_and_has_no_mark() {
+    thorough || return
     plant aborts-on-heartbeat $grown/raft.c
     crashes TestBasicAgree2B --seed 1
     quotes 'if (last_new == rf->commit_index)'
@@ -132,6 +137,7 @@ an_abort_shows_its_condition_and_has_no_mark() {
 }
 
 an_access_at_a_guard_page_shows_the_index_and_the_room() {
+    thorough || return
     plant short-array $grown/raft.c
     crashes TestBasicAgree2B --seed 1
     has 'rf->next_index has room for 2, p is 2'
@@ -140,6 +146,7 @@ an_access_at_a_guard_page_shows_the_index_and_the_room() {
 }
 
 an_uninitialized_block_is_named() {
+    thorough || return
     plant unset-array $grown/raft.c
     crashes TestFigure82C --seed 1
     has 'uninitialized memory: a block from this line'
@@ -147,6 +154,7 @@ an_uninitialized_block_is_named() {
 }
 
 a_service_shows_its_entry_request_or_reply() {
+    thorough || return
     for row in 'session-by-number:took entry 1 .*r->seq is 1' \
         'asserts-leader:handled Request \{kind:1.* from clerk 1.*s.is_leader is false' \
         'clerk-divides:clerk 1 got \{done:false\}.*ck->leader is 1'; do
@@ -158,6 +166,7 @@ a_service_shows_its_entry_request_or_reply() {
 }
 
 a_call_from_the_test_names_its_server() {
+    thorough || return
     plant paxos-divides-by-instance "$root"/course/labs/paxos/solution/*.[ch]
     crashes TestPaxosSingle --seed 1 --lab paxos
     has 'while server [0-9] handled Start \{seq:0.* from the test'
@@ -166,6 +175,7 @@ a_call_from_the_test_names_its_server() {
 }
 
 several_files_and_other_names_make_no_difference() {
+    thorough || return
     plant ring-without-room "$root"/tests/zoo/actor/*
     crashes TestBasicAgree2B --seed 1
     quotes 'log->used > log->room)'
@@ -184,6 +194,7 @@ a_vector_shows_its_length() {
 }
 
 clang_shows_the_same_values() {
+    thorough || return
     needs clang || return
     std=c11 CC=clang plant applies-one-too-many $grown/raft.c
     crashes TestBasicAgree2B --seed 1
@@ -192,6 +203,7 @@ clang_shows_the_same_values() {
 }
 
 gdb_confirms_the_screens_of_drawn_mutants() {
+    thorough || return
     needs gdb || return
     local count=$((2 * EFFORT))
     holds "no claim is false for $count mutants" "$root/tools/mutants/truth.py" "$case_folder" $count

@@ -50,6 +50,8 @@ holds 'it compiles' "$CXX" "${flags[@]}" -Werror -o "$scratch/small.so" "$scratc
 shows 0 '^1 passed' test TestInitialElection2A --impl "$scratch/small.so"
 shows 1 'small.cpp:7' test TestManyElections2A --impl "$scratch/small.so"
 
+thorough || facts_exit
+
 # ---- RPCs of one name in two services ----
 
 # Without optimization, the linker would keep one call_Ask() for both files if it could.

@@ -25,14 +25,16 @@ probe() {
 }
 
 each_correct_hand_over_passes() {
-    local seeds=$((12 * EFFORT))
+    local seeds=6
+    ! thorough || seeds=60
     build ways "$ways" --race || return
     expect 0 "^$seeds passed" probe all --race --seeds $seeds --policy mixed
     expect 0 '^2 passed' probe all --verify --seeds 2
 }
 
 each_racy_hand_over_fails() {
-    local name seeds=$((4 * EFFORT)) reached=0 write read
+    local name seeds=4 reached=0 write read
+    ! thorough || seeds=40
     build ways "$ways" --race || return
     for name in relaxed_wait $(sed -n 's/^WAY(\(.*\))$/\1/p' "$ways"); do
         expect 1 "^0 passed, $seeds failed" probe "bad_$name" --race --seeds $seeds --no-diagnosis \
@@ -107,6 +109,7 @@ END
 
 std_filesystem_gets_the_advice_about_files() {
     local call
+    thorough || return
     for call in 'exists("a")' 'is_symlink("a")' 'space("a")' 'permissions("a", {})' 'last_write_time("a", {})'; do
         printf '%s\n' '#include <filesystem>' 'extern "C" void *inner_make(void *config);' \
             "extern \"C\" void *raft_make(void *config) { (void)std::filesystem::$call; return inner_make(config); }" \

@@ -103,6 +103,7 @@ printf '%s\n' 'Full name,Status,Last modified (submission)' \
     'bo,Extension granted until: 2027-02-12 23:59 UTC,2027-02-11 20:00 UTC' >moodle.csv
 gives moodle 62/null one --rubric needs.json --submitted moodle.csv --submitted 2A=2027-02-02T20:00Z
 
+thorough || facts_exit
 tally "$root/tests/support/term_people.py" "$lab" 1 $((2 * EFFORT))
 
 # ---- Other commands, and other shapes of a term ----

@@ -37,6 +37,7 @@ holds 'the printer of the tables builds' "${compile[@]}" -Ibuild/include -ffunct
 counted rows "$(wc -l <"$scratch/table")" "$(cat tester/cluster/scenario/format/{,like_}steps.def | grep -c '^STEP')"
 
 tally python3 -B tests/support/fair_demands.py "$lab" "$scratch/table" "$scratch" --thirds "$EFFORT" --mixtures $((3 * EFFORT))
+thorough || facts_exit
 
 # ---- A fair scenario shrinks to a fair one ----
 

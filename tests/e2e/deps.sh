@@ -67,6 +67,8 @@ for macros in '2 -D__GNUC__=15' '0 -D__GNUC__=16' '2 -D__clang_major__=21' '0 -D
     fact "the build's status with ${macros#* } is ${macros% *}" $(($? != ${macros% *}))
 done
 
+thorough || facts_exit
+
 # ---- The user's flags ---------------------------------------------------------
 
 cp -R Makefile tools base labrpc persister raftapi raft "$scratch/tree"
@@ -91,6 +93,7 @@ printf '%s\n' '#include <string.h>' 'char *dot(const char *s);' 'static int unus
 expect 0 'warning: .*unused' probe CI=true DEV=
 expect 2 'error: .*unused' probe DEV=1
 has 'error: .*discards.* qualifier'
+thorough || facts_exit
 
 # ---- Ubuntu's compilers fortify the functions of libc that sim/calls defines ---
 

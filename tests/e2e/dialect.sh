@@ -244,6 +244,7 @@ what_is_handed_in_is_what_was_graded() {
 # ---- Handouts and autograders ----
 
 a_handout_has_the_dialect_of_its_course() {
+    thorough || return
     course '"std": "c23", "compiler": "gcc 12",' '{}'
     rejects '\.compiler: gcc 12 misreads C23' handout made --course staff
     rejects '\.compiler: gcc 12 misreads C23' autograder made --course staff
@@ -266,6 +267,7 @@ a_handout_has_the_dialect_of_its_course() {
 }
 
 the_rubrics_of_a_handout_agree() {
+    thorough || return
     mkdir rubrics
     "$lab" rubric --lab raft --std c11 >rubrics/raft.json
     "$lab" rubric --lab 0-warmup >rubrics/0-warmup.json
@@ -287,6 +289,7 @@ set_up() {
 }
 
 an_autograder_gets_a_compiler_for_its_dialect() {
+    thorough || return
     has_old_gcc || return
     course '"std": "c23", "compiler": "gcc 13",'
     shows 0 'choose Ubuntu 22.04, where the set-up installs gcc 13' autograder made --course staff

@@ -38,6 +38,7 @@ each_test_of_each_lab_is_due_once() {
 }
 
 a_term_has_the_same_deadlines() {
+    thorough || return
     local description name part
     for description in "$root"/course/labs/*/lab.json; do
         name=$(basename "${description%/*}")
@@ -69,6 +70,7 @@ races_are_checked_with_the_last_part_that_has_one_of_their_tests() {
 }
 
 an_earlier_gate_runs_for_no_points_and_no_cap() {
+    thorough || return
     course_of raft '{"seeds": 1, "parts": {"swarm": null, "search": null}}'
     mkdir -p staff/uploads/2{A,B}
     "$root/tests/stages/cut.sh" raft 2B | tee staff/uploads/2{A/{ada,bo},B/ada}.c |
@@ -84,6 +86,7 @@ an_earlier_gate_runs_for_no_points_and_no_cap() {
 }
 
 make_grade_runs_the_tests_of_a_deadline() {
+    thorough || return
     course_of raft
     shows 0 '' new mine
     "$root/tests/stages/cut.sh" raft 2B >mine/raft.c
@@ -93,6 +96,7 @@ make_grade_runs_the_tests_of_a_deadline() {
 }
 
 an_autograder_has_the_tests_of_a_deadline() {
+    thorough || return
     course_of raft
     shows 0 '^gradescope, raft: .* 56 of ' autograder built --course staff --deadline 2B
     unzip -q built/gradescope.zip -d platform

@@ -187,6 +187,8 @@ has '^raft/old.tar.gz/content/solution/raft.c has, of course/labs/raft/stages/'
 has '^raft/outer.tar/inner.zip/chain.json is a copy of chain.json'
 has '^raft/locked.zip is an archive that cannot be opened'
 
+thorough || facts_exit
+
 shows 0 'none is there' "${handout[@]}" first --tests 2A
 holds 'a scenario that was not named is withheld' test -z "$(grep -rl 'two elections //' first)"
 shows 0 '^gradescope, raft: 4 of 4 tests, 25 of 25 points' autograder graders --course staff --tests '2A extra'

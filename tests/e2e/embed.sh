@@ -48,6 +48,7 @@ expect 0 '^int mine;$' cat "$scratch/mine.c"
 expect 2 '^raftlab: raftlab_heal\(\) was called outside of a run' "$cases" keeps_cluster
 expect 2 'outside of a run.* sim_run\(\)' "$cases" no_run
 expect 2 '^raftlab: raftlab_fail\(\) was called outside of a run' "$cases" fails_without_run
+thorough || facts_exit
 expect 0 '^1 of 1 passed' "$cases" crowd
 
 # ---- Thousands of runs ----

@@ -98,6 +98,7 @@ link_with g++ raftlab-raft host -Wall -Wextra -Werror "$programs/cluster_host.cp
 for name in bystander turns signals exceptions own_variables; do
     holds "the case $name" ./host $name
 done
+thorough || facts_exit
 holds 'other threads go on beside a real run' ./host real_bystander
 
 if needs cmake 'a Raft in C++ with CMake' 3; then

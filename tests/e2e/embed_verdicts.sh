@@ -77,6 +77,7 @@ for command in replay why shrink; do
 done
 rejects 'its own seed' why "it's.tape" --seed 1
 shows 0 '^picture: ' view "it's.tape"
+thorough || facts_exit
 
 shows 1 '^the same run' replay "it's.tape" --impl 'my raft.c'
 printed 'shrink and draw it' 1

@@ -25,6 +25,8 @@ jq 'del(.watch_silences)' "$file" >"$scratch/unwatched.json"
 shows 1 '^  breaks "an election after a silence": ' run "$scratch/unwatched.json" --impl $waits
 shows 0 '^1 passed, 0 failed' run "$scratch/unwatched.json" --impl $waits --require-optional
 
+thorough || facts_exit
+
 for raft in build/plain/zoo/*.so build/plain/mutants/right/*.so; do
     shows 0 '^60 passed, 0 failed' test "${rafts[@]}" --seeds 10 --policy mixed -j 1 --impl "$raft"
 done

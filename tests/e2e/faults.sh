@@ -40,6 +40,8 @@ repeats "$hash" 1 "${printed[@]:1}"
 rejects '^raftlab: --drop ' run --drop 120%
 rejects '^raftlab: --json ' test TestInitialElection2A --json -
 
+thorough || facts_exit
+
 # ---- The timeline ------------------------------------------------------------
 
 for options in "${faults[*]}" '--drop 60% --duration 100s'; do

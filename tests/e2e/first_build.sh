@@ -91,6 +91,8 @@ unzip -q "$scratch/autograder/gradescope.zip" raftlab/raftlab -d "$scratch/unzip
 expect 0 '^-O2$' levels "$scratch/unzipped/raftlab/raftlab"
 has_no '^-O0$'
 
+thorough || facts_exit
+
 # ---- A checkout after its first build ----
 
 copy=$scratch/checkout

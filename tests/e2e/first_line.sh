@@ -34,12 +34,14 @@ reports() {
     is_brief
 }
 
-plant causes/604
-shows 1 '^  hint .*: at [0-9.]+ s server . restarted from a snapshot' \
-    why TestSnapshotRecover3B --seed 1 --seconds 3600 --impl "$so" -o "$scratch/why.html" --verbose
-plant kv/11
-reports 'got the reply {done: false} to N calls to server N' test TestOnePartition3A
-has '^  observed: since .*, no call from clerks to servers'
+if thorough; then
+    plant causes/604
+    shows 1 '^  hint .*: at [0-9.]+ s server . restarted from a snapshot' \
+        why TestSnapshotRecover3B --seed 1 --seconds 3600 --impl "$so" -o "$scratch/why.html" --verbose
+    plant kv/11
+    reports 'got the reply {done: false} to N calls to server N' test TestOnePartition3A
+    has '^  observed: since .*, no call from clerks to servers'
+fi
 
 # ---- Every command says the same ----
 plant causes/44
@@ -54,6 +56,8 @@ told=(TestRejoin2B --seed 1 --impl "$so")
 jq -r '.. | .diagnosis? | .step? | strings' "$scratch/report.json" >>"$out"
 [ "$(wc -l <"$out")" -ge 6 ] && [ "$(sort -u "$out" | wc -l)" = 1 ]
 fact "test, its judge, replay, why, grade and the JSON name the same step" $?
+
+thorough || facts_exit
 
 # variant <patch> <sed script>: of a patched compact Raft; sets $so.
 variant() {

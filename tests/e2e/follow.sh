@@ -244,6 +244,8 @@ screen_is why/txn-readers-without-locks
 expect 1 '^  disk\.prepared' "${why[@]}" --verbose
 has_no '^  config\.'
 
+thorough || facts_exit
+
 # ---- A Raft, continued
 
 # This case is cheap, but with clang the screen lacks the faulty line.

@@ -79,7 +79,11 @@ shows 2 'cost.c:8: TestCots: LAB_TEST_ABOUT\(\) must name a test of the same fil
 
 # ---- Drawn mutants ----
 
-tally $form --each "$EFFORT"
+thorough || {
+    tally $form --each 1 shardctrler
+    facts_exit_because 'the short form tries one mutant'
+}
+tally $form --each 1
 expect 1 'by PX1, which is no rule of form' $form course/labs/paxos/mutants/01-ignores-accepted.patch
 expect 2 'neither a patch nor a lab' $form sheep
 facts_end

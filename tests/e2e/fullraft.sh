@@ -36,6 +36,8 @@ sed -i 's/next - 1 <= rf->match\[peer\]/false/' "$scratch/raft.c"
 shows 1 '^  observed: .* InstallSnapshot' test "${late[@]}"
 has_no 'could not be repeated'
 
+thorough || facts_exit
+
 # This test is not a scenario.
 expect 0 '^picture: build/gallery/25.html$' make -s -o raftlab -o deps gallery BUG=25
 expect 2 'name a bug .* 06a 06b ' make -s -o raftlab -o deps gallery BUG=99

@@ -14,6 +14,7 @@ tally "$model" "$lab" 1 1
 # At this seed, the ids of a platform agree with most student numbers by chance.
 tally "$model" "$lab" 8 1
 
+thorough || facts_exit
 tally "$model" "$lab" 2 "$EFFORT"
 
 mkdir -p "$scratch/in" && cd "$scratch" || exit 2

@@ -84,6 +84,8 @@ json_has results/report.json '.status == "refused" and (has("score") | not)'
 sed -i 's/"extension_s":300/"extension_s":"soon"/' export/submission_metadata.yml
 shows 2 'extension_s of submission_8 must be a whole number' batch export --course staff --out damaged
 
+thorough || facts_exit
+
 agrees Europe/Berlin 2027-03-27 8
 agrees Australia/Lord_Howe 2027-04-03 8
 

@@ -59,6 +59,8 @@ done
 expect 2 'name the folder' handout DEST=
 refuses "no lab 'chord'; labs: 0-warmup " --labs chord
 
+thorough || facts_exit
+
 refuses "student's raft: add that" --labs kvraft
 refuses "student's raft, rsm, kvsrv1: add that" --labs shardkv1
 refuses "no part '2E'" --tests 2E

@@ -33,6 +33,8 @@ has '^pass *TestMembersChurn'
 has '^pass *TestTransferChurn'
 has '^pass *TestReadsChurn'
 
+thorough || facts_exit
+
 shows 0 "$all_pass\$" test TestSwarmThree --seeds 5 --policy mixed --verify "${core[@]}"
 shows 0 "$all_pass\$" run tests/data/writes/failed-write.json --log net --tape "$scratch/tape" "${core[@]}"
 has 'AppResp #[0-9]* from S[0-9] \{term:1, index:[0-9]*, reject:0, hint:0'

@@ -21,12 +21,14 @@ planted() {
     sed "/^struct raft_start raft_start(/,/^{/s/^{/{ $2/" tests/plugins/compact/raft.c >"$scratch/$1.c"
     holds "$1 is built" cc "${flags[@]}" -include assert.h -o "$scratch/$1.so" "$scratch/$1.c"
 }
-mutant votes raft/01-
-planted asserts 'static int calls; assert(++calls < 3);'
-planted edited $'\\n\\nstatic int calls; assert(++calls < 3);'
-planted reads 'volatile char *p = calloc(1, 16); (void)p[16]; free((void *)p); if (rf->config.count == 3) abort(); return (struct raft_start){.is_leader = true};'
-planted loops 'for (;;) {}'
-holds 'the chatter is built' cc "${flags[@]}" -w -o "$scratch/chatter.so" tests/data/hunt/made_types.c
+if thorough; then
+    mutant votes raft/01-
+    planted asserts 'static int calls; assert(++calls < 3);'
+    planted edited $'\\n\\nstatic int calls; assert(++calls < 3);'
+    planted reads 'volatile char *p = calloc(1, 16); (void)p[16]; free((void *)p); if (rf->config.count == 3) abort(); return (struct raft_start){.is_leader = true};'
+    planted loops 'for (;;) {}'
+    holds 'the chatter is built' cc "${flags[@]}" -w -o "$scratch/chatter.so" tests/data/hunt/made_types.c
+fi
 cd "$scratch" || exit 2
 
 # ---- Findings ----
@@ -45,9 +47,11 @@ findings=$(grep -c '^finding ' hunt-1/report.txt)
 holds 'each finding has two commands and a picture' test "${#commands[@]} ${#pictures[@]}" = "$((2 * findings)) $findings"
 for each in "${commands[@]}"; do expect 1 '^fail ' sh -c "$each"; done
 holds 'the pictures are pages' grep -qi '<html' "${pictures[@]}"
-shows 1 'the report is hunt-2/report.txt' hunt --impl ./figure8.so --seeds 1 -j 2 "${unhurried[@]}"
-holds 'the report does not depend on -j' diff hunt-1/report.txt <(sed s/hunt-2/hunt-1/ hunt-2/report.txt)
-holds 'nor do the findings' diff hunt-1/findings.json hunt-2/findings.json
+if thorough; then
+    shows 1 'the report is hunt-2/report.txt' hunt --impl ./figure8.so --seeds 1 -j 2 "${unhurried[@]}"
+    holds 'the report does not depend on -j' diff hunt-1/report.txt <(sed s/hunt-2/hunt-1/ hunt-2/report.txt)
+    holds 'nor do the findings' diff hunt-1/findings.json hunt-2/findings.json
+fi
 
 # ---- No findings ----
 
@@ -58,6 +62,8 @@ has '^  ended early with "a leader without a quorum steps down"'
 has '^  ended early with "the members make progress"'
 has '^  writes that end later or fail'
 has 'membership changes: the plug-in has no raft_change'
+
+thorough || facts_exit
 
 shows 1 '^finding 1: crash in raft_start' hunt --impl ./asserts.so --seeds 1 -j 1 -o asserted "${unhurried[@]}"
 has 'calls < 3'

@@ -50,6 +50,8 @@ ends 0 run --lab fullraft --partition 1@2s-7s
 sed 's/op.kind != GET && isNew(kv, &op)/op.kind != GET \&\& (isNew(kv, \&op), 1)/' tests/plugins/learner/kvraft.c >kvraft.c
 shows 1 'explain E501' run --drop 10% --impl kvraft.c --seeds 3 --no-diagnosis
 
+thorough || facts_exit
+
 # ---- The README's start ------------------------------------------------------
 
 start=$(sed -n 's/^    \(.*buggy_raft.c\)$/\1/p' "$root/README.md")

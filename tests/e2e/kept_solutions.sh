@@ -66,8 +66,8 @@ no_folder_of_a_learner_has_a_solution() {
 }
 
 no_handout_has_a_solution() {
-    local name names
-    names=$(lab_names | xargs)
+    local name names='kvsrv1 lock'
+    ! thorough || names=$(lab_names | xargs)
 
     holds 'the labs are handed out' "$lab" handout "$case_folder/handout" --labs "$names" --machines native
     has_no_solution "$case_folder/handout"
@@ -78,6 +78,7 @@ no_handout_has_a_solution() {
 
 # Every autograder is cut from the kit that the handout above has used for all labs.
 no_autograder_for_classroom_50_has_a_solution() {
+    thorough || return
     local name
     for name in $(lab_names); do
         in_turn 6 || continue

@@ -35,6 +35,8 @@ jq '.labs.abd = "other.json"' "$cases/course/course.json" >parts/course.json
 echo '{"parts": [{"name": "all", "tests": [{"test": "abd"}]}]}' >parts/other.json
 shows 0 '^abd +Registers; parts all$' labs --course parts
 
+thorough || facts_exit
+
 # ---- Every shipped lab ----
 
 "$lab" labs --json | jq -r '.[] | [.name, .parts[0], .skeleton[0], (.needs | length)] | @tsv' >all

@@ -91,5 +91,7 @@ echo '[]' >report.json
 rejects 'report.json is another kind of file' "${grade[@]}"
 rejects '--failed-first' "${grade[@]}" --out folder
 
+thorough || facts_exit
+
 climbs mapreduce mapreduce.c "$root/course/labs/mapreduce/solution/mapreduce.c"
 facts_end

@@ -107,7 +107,7 @@ for layout; do
     for cage in bubblewrap landlock; do
         use_cage $cage
         check_cage $cage
-        ! in_turn 5 || check_course
+        if thorough && in_turn 5; then check_course; fi
     done
 done
 

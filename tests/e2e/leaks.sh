@@ -115,6 +115,8 @@ has '^commented.txt has [0-9]+ % of labs/abd/solution/abd.c'
 has '^built is a compiled solution'
 has_no 'none is there'
 
+thorough || facts_exit
+
 # The search works wherever in a page of memory the public text ends.
 searches_every_size() {
     local size needle

@@ -47,6 +47,7 @@ plant base/x.c 'include: base/ may not include sim/sim.h' "$head
 #include \"sim/sim.h\""
 plant labrpc/x.c 'include: sim/sched.h is internal to sim/' "$head
 #include \"sim/sched.h\""
+thorough || facts_exit
 plant sim/x.c '' "$head
 #include \"sim/image/elf.h\"
 #include \"sim/race/race.h\"
@@ -325,7 +326,7 @@ if needs eslint && needs npm; then
 fi
 
 # clang-tidy's success is remembered, but not once a header has changed.
-if needs clang-tidy-22; then
+if thorough && needs clang-tidy-22; then
     cp .clang-tidy "$tree" && echo '#define PARTS 2' >"$tree/parts.h"
     printf '#include "parts.h"\nint part(int all) { int parts = PARTS; return all / parts; }\n' >"$tree/part.c"
     holds 'a clean source passes' env -C "$tree" SHELLCHECK=no tools/lint/lint_new.sh

@@ -40,6 +40,8 @@ has "$claim"
 # These runs use up the fences, and allocate blocks of zero bytes, which have none.
 is_cleared tests/data/verdicts/backs-up-short-calloc.patch TestBackup2B
 
+thorough || facts_exit
+
 is_cleared tests/data/verdicts/backs-up-short-cxx.patch TestBackup2B
 
 sample=0

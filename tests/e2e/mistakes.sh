@@ -17,7 +17,11 @@ holds 'each story that removes a rule belongs to one kind' \
 
 # ---- The terminal, a grade and its files ----
 
-tally python3 -B tests/support/mistake_views.py "$seed" $((EFFORT == 1 ? 4 : 0)) $((2 * EFFORT))
+if thorough; then
+    tally python3 -B tests/support/mistake_views.py "$seed" $((EFFORT == 1 ? 4 : 0)) $((2 * EFFORT))
+else
+    tally python3 -B tests/support/mistake_views.py "$seed" 1 0
+fi
 
 patch -so "$scratch/voter.c" tests/plugins/compact/raft.c tests/mutants/student/14-*.patch
 shows 1 '^a server voted for a candidate whose log .*: 2 tests fail' \
@@ -26,7 +30,9 @@ has '^  as TestFailAgree2B: a server voted for a candidate'
 
 # ---- The pages ----
 
-if needs chromedriver 'the pages' && needs npm 'the pages'; then
+if ! thorough; then
+    tally python3 -B tests/support/class_pages.py "$lab"
+elif needs chromedriver 'the pages' && needs npm 'the pages'; then
     holds 'axe-core is installed' tests/support/npm_install.sh "$scratch/axe"
     tally /usr/bin/python3 -B tests/support/class_pages.py "$lab" "$scratch/axe/node_modules/axe-core/axe.min.js"
     tally /usr/bin/python3 -B tests/support/captions_in_sight.py "$lab" "$seed" $((5 * EFFORT))

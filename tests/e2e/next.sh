@@ -59,15 +59,17 @@ has 'more lines, which ARGS=--verbose shows$'
 raft 2A && stops_at . 'the leader accepts a command'
 has '^7 tasks pass\.$'
 expect 0 '^These were the basic tests. Next: make grade PART=2A$' in_lab . 2A SEEDS=1
-raft 2B && stops_at . 'a server restarts from its saved state'
+if thorough; then
+    raft 2B && stops_at . 'a server restarts from its saved state'
 
-# The tests of 2A pass although this reports a commit index beyond the log.
-raft 2A 's/rf->role, 0, 0)/rf->role, 1, 0)/' && stops_at . 'a candidate asks for votes'
-has 'commit within the log'
-expect 0 'a safety rule was broken' in_lab . 2A SEEDS=1
-has_no 'make grade'
+    # The tests of 2A pass although this reports a commit index beyond the log.
+    raft 2A 's/rf->role, 0, 0)/rf->role, 1, 0)/' && stops_at . 'a candidate asks for votes'
+    has 'commit within the log'
+    expect 0 'a safety rule was broken' in_lab . 2A SEEDS=1
+    has_no 'make grade'
 
-raft 2C "" -DSAVE_TAIL && stops_at . 'a snapshot trims the log'
+    raft 2C "" -DSAVE_TAIL && stops_at . 'a snapshot trims the log'
+fi
 
 # ---- The next lab ----
 
@@ -77,6 +79,8 @@ expect 0 '^Begin with: cd kvraft && make next$' in_lab . lab
 expect 2 'kvraft is not empty' in_lab . lab NAME=kvraft
 expect 2 "'nothing' is not among the labs that can be added: .* lock " in_lab . lab NAME=nothing
 rejects 'is not empty' new --lab kvraft "$scratch"
+
+thorough || facts_exit
 
 stops_at kvraft 'a single server answers a get'
 has '\.\./raft\.c'

@@ -39,6 +39,8 @@ cp -r "$lab" build/gen/rubrics "$damaged" && damage "$damaged"
 lab=$damaged/raftlab shows 2 '1 not graded' batch "$home/submission" "${terms[@]}" --out "$scratch/none"
 expect 0 '^raft,not graded,,5,,' cat "$scratch/none/grades.csv"
 
+thorough || facts_exit
+
 lab=$damaged/raftlab shows 2 'absent\.h' grade "${terms[@]}" --impl "$home/submission" --out "$scratch/alone"
 json_has "$scratch/alone/report.json" '.status == "not graded" and (has("score") | not)'
 lab=$damaged/raftlab shows 2 '^not checked +raft' batch "$home/submission" "${terms[@]}" --check

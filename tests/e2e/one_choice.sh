@@ -58,6 +58,7 @@ expect 2 '^raft.c:.* error: ' at copied
 rm 'copied/raft - Copy.c'
 shows 1 '^raft.c:.* error: ' grade TestInitialElection2A --seeds 1 --impl copied --report broken.json
 json_has broken.json '.score == 0 and .intake.compiled == ["raft.c"]'
+thorough || facts_exit
 
 mv copied/{raft,node}.c
 expect 2 '^node.c:.* error: ' at copied

@@ -17,6 +17,8 @@ shows 0 'now one of the labs' new --lab sample fresh
 shows 0 '^1 passed, 0 failed' test sample --course fresh
 shows 1 '^  breaks "sample tickets rise": ' test sample --course fresh --impl fresh/labs/sample/sample.c
 
+thorough || facts_exit
+
 # ---- Tests of the built-in labs ----
 
 shows 0 'TestFollowerReturns, needs 2B, hidden' rubric --course course --lab raft

@@ -43,6 +43,8 @@ echo "[$first]" >$folder/harmless.json
 shows 1 ', 1 survived, 1 recorded as harmless' "${mutants[@]}"
 has_no 'in spare$'
 
+thorough || facts_exit
+
 # The entries outlast moved lines, and both files may come from Windows.
 echo "[$first $(entry spare 'n += n<7;' less-or-equal ', "nth": 2')]" | iconv -t UTF-16 >$folder/harmless.json
 sed -i '1s/^/\n\n/; s/^    /\t/; s/$/\r/' $folder/solution/sample.c

@@ -126,6 +126,8 @@ shows 0 '^1 passed' test TestInitialElection2A --course two --impl both
 shows 0 'states' search --course two --impl both --states 20
 holds 'which did not build that lab' test "$(find cache -name sample.so)" = ''
 
+thorough || facts_exit
+
 shows 0 'runs' hunt --course two --impl both --seeds 1 --out hunted
 shows 0 '^part 2A +([0-9]+) of +\1' grade 2A --course two --lab raft --impl both --seeds 1
 if needs c++ 'a solution in C++'; then

@@ -51,6 +51,7 @@ the_commands_of_a_view_work_where_it_was_drawn() {
 
     shows 0 '^picture: ' view run.tape --impl away/raft.c
     expect 1 'the same run as on the tape' sh -c "$(member run.html again)"
+    thorough || return
     expect 1 '^picture: shrunk.html' sh -c "$(member run.html shrink)"
 }
 
@@ -68,12 +69,14 @@ a_case_has_the_explanation_and_no_path_of_the_grader() {
 }
 
 a_test_without_pictures_reveals_none() {
+    thorough || return
     plant 14 raft.c
     grade_for message raft.c
     holds 'the student gets no page' test -z "$(find raft/student -name '*.html')"
 }
 
 the_commands_of_a_case_work_in_a_handout() {
+    thorough || return
     unset MAKEFLAGS MAKELEVEL
     plant 14 raft.c
     grade_for picture raft.c
@@ -92,6 +95,7 @@ the_commands_of_a_case_work_in_a_handout() {
 }
 
 the_page_of_a_history_has_clients_and_no_heartbeats() {
+    thorough || return
     needs chromium 'the page of a history' || return
     shows 1 not-linearizable lincheck "$root/tests/data/histories/txn-torn-read-bad.edn" --html history.html
     "$root/tools/browser.sh" --dump-dom "file://$case_folder/history.html" 2>/dev/null | sed '/<style>/,$d' >"$out"
@@ -102,10 +106,12 @@ the_page_of_a_history_has_clients_and_no_heartbeats() {
 }
 
 the_picture_of_why_opens_with_its_screen() {
+    thorough || return
     in_browser one_explanation.py 6
 }
 
 nothing_covers_or_hides_anything() {
+    thorough || return
     in_browser layouts.py 1
 }
 

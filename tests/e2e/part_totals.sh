@@ -30,6 +30,7 @@ each_table_has_the_totals_of_the_grade() {
 }
 
 each_sentence_has_the_totals_of_the_grade() {
+    thorough || return
     local text name points part sentences=0
     for text in "$root"/course/labs/*/README.md; do
         sed -n '/^By default the lab is worth/,/^$/p' "$text" | tr '\n' ' ' >told
@@ -51,6 +52,7 @@ further_tests_alone_keep_the_name_of_their_kind() {
 }
 
 the_points_stay_on_a_small_screen() {
+    thorough || return
     patch -so raft.c "$root/tests/plugins/compact/raft.c" "$root"/tests/mutants/student/14-*.patch
     TERM=xterm script -qefc "stty cols 80 rows 24; '$lab' grade --lab raft --brief --no-judge --seeds 1 --impl raft.c" \
         /dev/null </dev/null >whole

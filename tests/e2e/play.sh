@@ -19,11 +19,11 @@ shows 2 'at most one scenario' play a.json b.json
 shows 2 'port' play --port 65536
 
 tally /usr/bin/python3 -B "$root/tests/support/play_server.py" "$lab"
-if needs bwrap 'the playground in a container'; then
+if thorough && needs bwrap 'the playground in a container'; then
     tally bwrap --dev-bind / / --unshare-net --tmpfs /sys/class/net \
         /usr/bin/python3 -B "$root/tests/support/play_server.py" "$lab" container
 fi
-if needs chromedriver "the page of the playground" && needs npm "the page of the playground"; then
+if thorough && needs chromedriver "the page of the playground" && needs npm "the page of the playground"; then
     holds "axe-core is installed" "$root/tests/support/npm_install.sh" axe
     tally /usr/bin/python3 -B "$root/tests/support/play_page.py" "$lab" \
         "$root"/build/plain/mutants/student/12-*.so "$root"/build/plain/mutants/kv/07-*.so \

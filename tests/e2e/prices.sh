@@ -50,8 +50,13 @@ has 'data race in lab shardctrler'
 races shardkv.c on_Access
 shows 1 'data race: .* in on_Access' "${racy[@]}"
 
+thorough || {
+    tally $prices --each 1 --seed 2 raft/shardctrler kvsrv1/lock views/replicas peers/store
+    facts_exit_because 'the short form tries one mutant of each pair of labs'
+}
+
 shows 1 'data race: .* in on_Order' test TestCtrlerBasic "${racy[@]:2}"
 shows 1 'data race: ' test TestFigure8Unreliable2C "${racy[@]:2}"
-tally $prices --each "$EFFORT"
+tally $prices --each 3
 expect 2 'neither a patch nor one of' $prices raft/sheep
 facts_end

@@ -80,6 +80,8 @@ expect 1 "$rule" raftlab grade "${missing[@]}" --verify
 remembers "$built/compact.so"
 follow 'raftlab why'
 
+thorough || facts_exit
+
 # ---- The other settings ----
 
 votes=01-votes-without-comparing-logs

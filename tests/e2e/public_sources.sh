@@ -59,7 +59,7 @@ cxx_is_valid_in_both_dialects() {
     for compiler in "${cxx_compilers[@]}"; do
         holds "$compiler takes the headers" check_with "$compiler" -Werror "$all"
         holds "and Raft's skeleton" check_with "$compiler" -Werror course/labs/raft/raft.cpp
-        holds 'and the others' check_with "$compiler" -Werror course/labs/kvraft/kvraft.cpp \
+        ! thorough || holds 'and the others' check_with "$compiler" -Werror course/labs/kvraft/kvraft.cpp \
             course/labs/{0-warmup,gossip,kvsrv,mapreduce,paxos,pb,txn}/*.c course/new-protocol/*.c
     done
 }

@@ -46,6 +46,8 @@ plant a2
 expect 2 '^fail +TestManyElections2A .* mutex left locked in on_AppendEntries \(raft.c:95\)' student 2A SEEDS=5
 ends 'make why'
 
+thorough || facts_exit
+
 expect 2 'your variables at' student 2A SEEDS=5 ARGS='--verbose --json all.json'
 json_has all.json '[.. | .cause? | strings] | unique == ["mutex left locked in on_AppendEntries (raft.c:95) (E807)"]'
 

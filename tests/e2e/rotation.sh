@@ -88,6 +88,8 @@ passes_roles() {
     shows 0 '^pass ' test "${@:2}" --seed $((RANDOM + 1)) --seeds "$1" --policy mixed --no-diagnosis --json "$scratch/roles.json"
     json_has "$scratch/roles.json" ".passed == $(($1 * ($# - 1)))"
 }
+thorough || facts_exit
+
 passes_roles 30 TestPhasesChange TestPhasesDelete
 
 grep -lE '\b(MOVING|HOME|AWAY|moving_key|(shard|group)_in_role)\(' tester/labs/*.c >"$scratch/files"

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # A failed check or an error of the shell fails its stage, wherever in the script it occurs.
-# No skip is hidden, and the list leaves out no script.
+# No skip is hidden, and CI names whatever it leaves out.
 set -u
 cd "$(dirname "$0")/../.." || exit 2
 lab=tools/stages.sh
 . tests/support/facts.sh
-export CI='' MAY_SKIP=''
+export CI='' MAY_SKIP='' THOROUGH=''
 root=$PWD
 helpers=(run_stages_with_skips facts script_of_cases stage_with is_gone write_stages_mk listed lacks_none)
 
@@ -103,10 +103,11 @@ every_function_but_a_helper_runs_as_a_case_in_its_order() {
 }
 
 a_case_runs_alone_and_an_unknown_name_lists_the_cases() {
-    script_of_cases 'good() { holds x true; }' 'bad() { holds x false; }'
+    script_of_cases 'good() { holds x true; }' 'bad() { holds x false; }' 'long() { thorough || return; holds x true; }'
     expect 1 '^1 passed, 1 failed$' "${cases[@]}"
     has '^#   again: .*cases.sh bad$'
     expect 0 '^1 passed, 0 failed$' "${cases[@]}" good
+    expect 0 '^1 passed, 0 failed$' "${cases[@]}" long
     expect 2 "has no case 'goo'" "${cases[@]}" good goo
     has '^  bad$'
     has_no '^ok'
@@ -131,6 +132,7 @@ a_case_fails_if_it_checks_nothing_or_ends_without_a_reason() {
 1 2 1 holds x true; false || return
 1 2 1 holds x true; : "$unset_name"
 1 1 1 holds x false || return
+0 1 0 thorough || return
 0 1 0 needs /none || return
 T
 }
@@ -175,6 +177,7 @@ a_stage_may_end_early_only_with_a_reason() {
     done <<'T'
 0 ok   true
 0 ok   sleep 600 & kill -KILL $!; wait $!
+0 ok   thorough || facts_exit
 0 ok   facts_exit_because 'the rest was not asked for'
 0 skip needs /none || facts_exit
 0 skip (skip x y)
@@ -183,7 +186,7 @@ a_stage_may_end_early_only_with_a_reason() {
 1 FAIL true && facts_exit
 1 FAIL needs /none; holds x true; facts_exit
 T
-    expect 1 'early end needs a reason' stage_with 'false || facts_exit'
+    expect 1 'early end needs a reason' stage_with $'! thorough || true\nfalse || facts_exit'
 }
 
 fail_fast_ends_a_stage_at_its_first_failure() {
@@ -278,11 +281,18 @@ a_stage_whose_prerequisite_fails_is_named_whatever_it_said_last_time() {
     done
 }
 
-make_check_all_names_the_rows_that_it_has_not_run() {
+make_check_all_names_what_it_has_not_run() {
+    local make=(make -s -f Makefile -f "$case_folder/stages.mk" check-all LIST=built)
     write_stages_mk
-    expect 0 '^Not run, because they wait for make check-release' make -s -f Makefile -f "$case_folder/stages.mk" check-all LIST=built
+
+    expect 0 '^Not run, because they wait for make check-release' "${make[@]}"
     has ' arm64 '
+    has ' optional_labs( |$)'
+    has ' kept_solutions( |$)'
     has '^1 passed, 0 failed$'
+
+    expect 0 ' arm64 ' "${make[@]}" THOROUGH=1
+    has_no 'optional_labs|kept_solutions'
 }
 
 make_check_release_goes_on_after_a_failure() {
@@ -331,12 +341,12 @@ ci_says_what_a_failure_has_kept_from_running() {
 
 # ---- What the list contains ----
 
-listed() { make -s -f Makefile -f <(echo "listed: ; @echo \$($1)") listed | tr ' ' '\n' | sort; }
+listed() { make -s -f Makefile -f <(echo "listed: ; @echo \$($1)") listed THOROUGH=1 | tr ' ' '\n' | sort; }
 
 # lacks_none <variable of make> <stage...>
 lacks_none() { [ $# -gt 1 ] && ! printf '%s\n' "${@:2}" | grep -vxFf <(listed "$1"); }
 
-the_list_has_every_test() {
+the_thorough_list_has_every_test() {
     local quick scripts units fuzzers
     mapfile -t quick < <(listed QUICK)
     mapfile -t scripts < <(basename -s .sh tests/e2e/*.sh)

@@ -61,9 +61,11 @@ has '^Next: make why$'
 has_no 'README|contract|connected,'
 
 plant '' '/^ *applyOne(kv, &msg);/{h;d}; /^ *maybeSnapshot(kv, msg.index);/G'
-screen '^Task [0-9]+ of 13: ' 'make -C kvraft -s next SEEDS=1'
-has '^Test.*3B, seed 1: fail'
-has_no README
+if thorough; then
+    screen '^Task [0-9]+ of 13: ' 'make -C kvraft -s next SEEDS=1'
+    has '^Test.*3B, seed 1: fail'
+    has_no README
+fi
 
 # ---- A warning appears once, and is counted ----
 
@@ -72,6 +74,8 @@ for target in 'test TEST' 'grade PART'; do
     screen '^There are 2 warnings' "make -s -C kvraft $target='TestConcurrent3A TestUnreliable3A' SEEDS=2"
     counted 'warnings about the time' "$(grep -c 'invalid time' "$scratch/all")" 1
 done
+
+thorough || facts_exit
 
 # ---- The failure on the screen is the last failure ----
 

@@ -24,6 +24,7 @@ rows() {
             print $2 "|" $3 "|" $4 "|" $6 }' tester/debug/README.md
 }
 while IFS='|' read -r patch options steps judged; do
+    thorough || [ "$judged" -le 40 ] || continue
     # shellcheck disable=SC2086 # several words
     shows 1 "^$judged steps judged" search $options -o "$scratch/found.json" \
         --impl "$build/mutants/$patch.so"
@@ -41,17 +42,21 @@ fact "some of them were searched" $((passed == 1))
 
 # ---- Right Rafts -------------------------------------------------------------
 
-for impl in raft raftcore; do
-    shows 0 '^nothing found: the schedules of up to 4 steps' \
-        search --depth 4 --impl "$build/$impl.so"
-done
-shows 0 '^nothing found: the schedules of up to 3 steps' \
-    search --depth 3 --messages
-has '^steps tried: elect, stand, lead, submit, release, restart; left out: crash, crash_at, snapshot, append, get; no reply to a leader is held$'
-shows 0 '^nothing found: the schedules of up to 3 steps' \
-    search --depth 3 --only elect,lead,append,get
+if thorough; then
+    for impl in raft raftcore; do
+        shows 0 '^nothing found: the schedules of up to 4 steps' \
+            search --depth 4 --impl "$build/$impl.so"
+    done
+    shows 0 '^nothing found: the schedules of up to 3 steps' \
+        search --depth 3 --messages
+    has '^steps tried: elect, stand, lead, submit, release, restart; left out: crash, crash_at, snapshot, append, get; no reply to a leader is held$'
+    shows 0 '^nothing found: the schedules of up to 3 steps' \
+        search --depth 3 --only elect,lead,append,get
+fi
 shows 0 '^nothing found in the schedules of up to [23] steps, and in some of' \
     search --states 300
+
+thorough || facts_exit
 
 shows 0 '^ *nothing found in the schedules' grade search --lab raft --search 300 \
     --json "$scratch/report.json"

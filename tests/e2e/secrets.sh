@@ -44,6 +44,7 @@ an_autograder_has_seeds_of_its_own() {
     holds 'each has two seeds that no other has' \
         test "$(seeds_of {2A,batch/reports/ada,staff/grades/2A/reports/ada}/report.json | wc -l)" = 6
 
+    thorough || return
     preview 2B
     holds 'the next deadline has another' test "$(seeds_of {2A,2B}/report.json | wc -l)" = 3
     mv 2A first && rm -r made-2A zip-2A

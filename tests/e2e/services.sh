@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 
 shows 0 '^15 passed, 0 failed' test kvsrv1 lock -j 1
-shows 0 '^74 passed, 0 failed' test kvsrv kvraft1 5 -j 1
+! thorough || shows 0 '^74 passed, 0 failed' test kvsrv kvraft1 5 -j 1
 
 # Between them, these call every function of these labs.
 short=(TestInterruptedKVSrv TestManyClientsUnreliableLock TestDeposedLeaderKVRaft1
@@ -24,6 +24,8 @@ shows 0 'versioned_put "k" returns KV_MAYBE' replay TestInterruptedKVSrv1 --seed
 shows 2 'needs a lock \(kvsrv1/lock.h\)' test lock --impl build/plain/shardkv1.so
 shows 2 'needs a Raft' test 2A --impl build/plain/kvsrv.so
 shows 0 '^1 passed' test TestJoinBasic5A --impl build/plain/raftcore.so
+
+thorough || facts_exit
 
 # Part "phases" holds messages of controllers and delays appliers. Services that
 # answer reads without the log pass it too.

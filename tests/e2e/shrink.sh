@@ -46,6 +46,8 @@ shows 2 'cannot be combined' test "${failing[@]}" --explain "$scratch" --real
 shows 1 '^  the mistake became visible in .*handle_vote_request' \
     why TestRejoin2B --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
 
+thorough || facts_exit
+
 shows 1 'becomes leader of term [0-9]+ without the entry' \
     why TestFigure8Unreliable2C --seed 1 --impl "$votes" -o "$scratch/why.html" --seconds 3600 --verbose
 has '^  the mistake became visible in .*handle_vote_request \(.*vote.c:[0-9]+\)'

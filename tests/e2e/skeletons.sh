@@ -79,6 +79,8 @@ has '^    "given_parts": \["sample/second"\]$'
 has_no 'none is there'
 holds 'nothing is written' test ! -e h
 
+thorough || facts_exit
+
 course '"given": ["sample/other.c"]'
 shows 0 '^sample: the skeleton earns 40 of 100 points \(second 40\) with one seed$' "${handout[@]}"
 [ -d h ] || facts_exit

@@ -48,6 +48,7 @@ a_grade_keeps_the_checks_that_the_file_asks_for() {
 }
 
 the_saved_logs_are_watched_below_a_service() {
+    thorough || return
     sed 's/args->last_log_index >= last_index(rf)/true/' "$buggy" >raft.c
     shows 1 'breaks "no committed command is lost": a command was applied' run --lab kvraft --servers 3 --snapshots none \
         --partition follower@2s-5s --crash leader@4900ms --seeds 100 --fail-fast --no-diagnosis --impl raft.c --lab-state=warn
@@ -73,6 +74,7 @@ the_timers_are_watched_unless_threads_stall() {
 }
 
 shrink_reports_the_failure_that_its_file_shows() {
+    thorough || return
     shows 1 . test TestFigure8Unreliable2C --impl "$buggy" --seeds 20 --fail-fast --no-diagnosis
     has_no 'no committed command is lost'
 
@@ -108,6 +110,7 @@ a_file_without_a_demand_says_that_a_follower_may_be_stuck() {
 }
 
 nor_does_the_last_call_of_a_clerk() {
+    thorough || return
     write_transfers
     shows 1 'server [0-2] had not applied index' run --lab kvraft "${restarts[@]}" --snapshots 250B --impl offset.c \
         --seeds 50 --fail-fast --no-diagnosis
@@ -150,6 +153,7 @@ some_seeds_delay_the_messages() {
 }
 
 a_bug_that_needs_a_delay_fails_and_shrinks() {
+    thorough || return
     (cd "$root" && tests/stages/cut.sh fullraft reads) >full.c
     patch -s -o again.c full.c "$cases/again.patch"
     local story=(--lab fullraft --servers 3 --partition leader@3s-4s --partition leader@6s-7s --partition leader@9s-10s)
@@ -223,6 +227,7 @@ a_disk_that_stays_slow_causes_no_warning() {
 }
 
 a_wait_ends_although_a_slow_disk_falls_behind() {
+    thorough || return
     patch -s -o hasty.c "$compact" "$root/tests/mutants/right/short-timeouts.patch"
     write_steps slow.json '{"servers": 5}' '{"do": "slow", "server": 0, "part": "disk", "ms": 600}' \
         '{"do": "crash", "server": 2}' '{"do": "partition", "with": [3, 4]}' '{"do": "wait", "ms": 5000}'
@@ -231,6 +236,7 @@ a_wait_ends_although_a_slow_disk_falls_behind() {
 
 correct_designs_pass_drawn_clicks() {
     tally "$root/tests/support/drawn_steps.py" "$lab" clicked 1 2 raft fullraft kvraft kvraft1
+    thorough || return
 
     local designs=("$root"/build/plain/zoo/*.so)
     tally "$root/tests/support/drawn_steps.py" "$lab" clicked 3 $((2 * EFFORT)) \
@@ -270,6 +276,7 @@ an_erased_disk_is_refused_with_the_reason() {
 }
 
 names_are_offered_only_where_they_help() {
+    thorough || return
     (cd "$root" && tests/stages/cut.sh fullraft reads) >full.c
     shows 0 'the saved state, because the record saved has more than one LIST' \
         run --lab fullraft --crash leader@3s-4s --servers 3 --impl full.c

@@ -32,6 +32,8 @@ done
 planted own-vote-lost
 shows 1 'election safety' test TestStrictOwnVote --impl "$scratch/own-vote-lost.so"
 
+thorough || facts_exit
+
 # A Raft that never saves its snapshots does not pass a test that relies on one.
 shows 3 'server 0 did not save a snapshot within 10 s' test TestStrictOldSnapshot \
     --impl build/plain/mutants/raft/05-snapshot-not-saved.so

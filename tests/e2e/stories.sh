@@ -12,6 +12,8 @@ root=$PWD
 
 tally python3 -B tests/support/story_claims.py "$lab"
 
+thorough || facts_exit
+
 holds 'the stories can be recorded' make -s -o raftlab stories RECORDINGS="$scratch/recordings.json"
 holds 'the recordings are current; to renew them: make stories' \
     cmp tester/debug/playground/recordings.json "$scratch/recordings.json"

@@ -53,6 +53,8 @@ expect 2 '^3 passed, 1 failed, [0-9]+ not run' student race
 has 'make race PART=2A$'
 expect 0 '^3 passed, 0 failed$' student race PART=2A
 
+thorough || facts_exit
+
 plant 's/rf->votes > rf->count \/ 2/rf->votes >= rf->count/'
 expect 0 'there must be a leader' picture TEST=TestReElection2A
 has '^   1\. .* is cut off'

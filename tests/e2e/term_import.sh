@@ -75,6 +75,7 @@ build_failing() { cc -D_GNU_SOURCE -shared -fPIC -o "$case_folder/failing.so" "$
 # ---- The batches of the releases ----
 
 each_stored_batch_keeps_its_score_and_takes_a_correction() {
+    thorough || return
     local release before count=0
     for release in "$root"/build/stored/*/; do
         stored_batch "$(basename "$release")"
@@ -92,6 +93,7 @@ each_stored_batch_keeps_its_score_and_takes_a_correction() {
 }
 
 each_stored_batch_keeps_its_seeds_and_is_open_to_appeal() {
+    thorough || return
     local release report=reports/ada/report.json count=0 this_build=$lab
     for release in "$root"/build/stored/*/; do
         stored_batch "$(basename "$release")"
@@ -113,6 +115,7 @@ each_stored_batch_keeps_its_seeds_and_is_open_to_appeal() {
 
 # That batch had no times, and so deducted nothing.
 a_batch_without_times_keeps_its_points_at_later_deadlines() {
+    thorough || return
     stored_batch 5e3d282
     jq '.parts += [{name: "2C", deadline: "2027-03-01T23:59:00Z", late_penalty: 0.1, tests: [{test: "TestPersist12C", points: 10}]}]' \
         staff/rubric.json >rubric.new && mv rubric.new staff/rubric.json
@@ -143,6 +146,7 @@ an_extension_reaches_the_sums_of_a_stored_term() {
 }
 
 the_free_days_of_a_stored_term_reach_the_next_lab() {
+    thorough || return
     stored_term f1c6599
     echo '{"seeds": 1, "late_penalty": 0.1, "parts": [{"name": "later", "deadline": "2027-03-01T23:59:00Z",
         "tests": [{"test": "TestInitialElection2A", "points": 100}]}]}' >staff/later.json
@@ -178,6 +182,7 @@ sections_teams_namesakes_and_decisions_keep_their_scores() {
 
 # The course does not carry free days, but this lab has begun with them.
 a_new_deadline_adds_its_scores_to_the_old_totals() {
+    thorough || return
     sections
     edit_course '.zone = "America/New_York"'
     imports_sections
@@ -192,6 +197,7 @@ a_new_deadline_adds_its_scores_to_the_old_totals() {
 }
 
 a_link_names_the_deadline_of_a_batch_that_graded_later_parts() {
+    thorough || return
     stored_term 7d8e9b0
     edit_batch 2A '.command.names = ["2A", "2B"]'
     rejects '2B inherits from 2A, but has graded no later part' term staff --import 2A 2B
@@ -202,6 +208,7 @@ a_link_names_the_deadline_of_a_batch_that_graded_later_parts() {
 }
 
 another_secret_changes_neither_scores_nor_seeds() {
+    thorough || return
     local report=2A/reports/bob/report.json
     stored_term f1c6599
     edit_course '.secret = "another secret of this test"'
@@ -214,6 +221,7 @@ another_secret_changes_neither_scores_nor_seeds() {
 }
 
 a_batch_of_this_version_without_a_course_can_be_imported() {
+    thorough || return
     cd "$case_folder" && mkdir class || exit 2
     "$root/tests/stages/cut.sh" raft 2A >class/ada.c
     printf '%s\n' name,email,Lab ada,ada@example.edu, bob,bob@example.edu, >book.csv
@@ -229,6 +237,7 @@ a_batch_of_this_version_without_a_course_can_be_imported() {
 
 # Before 0.9, only the batch's copy had the corrections, and before 0.8, only the staff's file had the extensions.
 decisions_that_were_not_recorded_come_from_their_files() {
+    thorough || return
     stored_term f1c6599
     edit_batch 2A '.command.options += [["--corrections", "fixes.csv"], ["--extensions", "granted.csv"]] | del(.finished.extensions)'
     shows 2 'graded with --extensions granted.csv, which is gone' term staff --import 2A 2B
@@ -243,6 +252,7 @@ decisions_that_were_not_recorded_come_from_their_files() {
 
 # As 0.8 wrote it: Ada has handed in for herself and Cy, and a correction has given her a second row.
 each_member_of_an_old_team_gets_their_own_row_of_the_grade_book() {
+    thorough || return
     stored_term f1c6599
     sed -i '/^ada,/{h; s/,ada,,/,Cy Cedar,cy,/; p; g; s/,ada,,/,Ada Ash,ada,/; s/,30,/,28,/}' 2A/grades.csv
     printf '%s\n' submission,name,email,Lab 'ada,Ada Ash,ada@example.edu,28' 'cy,Cy Cedar,cy@example.edu,30' \
@@ -257,6 +267,7 @@ each_member_of_an_old_team_gets_their_own_row_of_the_grade_book() {
 # ---- Sources ----
 
 only_sources_with_the_recorded_hash_are_taken() {
+    thorough || return
     stored_term 7d8e9b0
     echo 'int later;' >>uploads/bob/raft.c
     shows 0 'bob: the record lacks these sources' term staff --import 2A 2B
@@ -268,6 +279,7 @@ only_sources_with_the_recorded_hash_are_taken() {
 }
 
 a_download_supplies_the_sources_and_changes_nothing_else() {
+    thorough || return
     sections
     mv downloads elsewhere
     imports_sections
@@ -298,6 +310,7 @@ a_preview_of_an_import_changes_nothing() {
 }
 
 a_second_import_keeps_the_new_decisions() {
+    thorough || return
     stored_term f1c6599
     shows 0 '' term staff --import 2A 2B
     decide bob,2A,3
@@ -332,6 +345,7 @@ a_missing_earlier_batch_is_named() {
 }
 
 a_renamed_batch_is_still_the_earlier_one() {
+    thorough || return
     stored_term f1c6599
     mv 2A elections
     shows 0 '^elections becomes the deadline 2A' term staff --import elections 2B
@@ -339,6 +353,7 @@ a_renamed_batch_is_still_the_earlier_one() {
 }
 
 a_batch_and_its_copy_are_not_two_sections() {
+    thorough || return
     stored_term f1c6599
     cp -R 2A backup
     shows 2 'backup and an earlier folder are both batches of 2A' term staff --import 2A backup 2B
@@ -374,6 +389,7 @@ imports_or_says_why() {
 }
 
 one_lost_or_damaged_file_gives_the_same_grades_or_a_message() {
+    thorough || return
     local term batches damaged file files right
     for term in f1c6599 sections; do
         if [ $term = sections ]; then
@@ -401,6 +417,7 @@ one_lost_or_damaged_file_gives_the_same_grades_or_a_message() {
 }
 
 the_same_import_finishes_after_a_kill_or_a_full_disk() {
+    thorough || return
     local fault n
     build_failing
     for fault in KILL_AT FULL_AT; do
@@ -460,18 +477,21 @@ keeps_its_grades() {
 }
 
 another_build_runs_nothing_until_it_is_asked_to() {
+    thorough || return
     graded_term
     other_build
     keeps_its_grades
 }
 
 another_compiler_runs_nothing_until_it_is_asked_to() {
+    thorough || return
     needs clang || return
     CC=gcc graded_term
     CC=clang keeps_its_grades
 }
 
 a_late_upload_gets_the_kept_tests_and_seeds() {
+    thorough || return
     graded_term
     other_build
     edit_course '.labs.raft.parts["2A"].tests += [{test: "TestReElection2A", points: 5}] | .secret += " and more"'
@@ -487,6 +507,7 @@ a_late_upload_gets_the_kept_tests_and_seeds() {
 }
 
 an_interruption_loses_no_kept_result() {
+    thorough || return
     local n
     graded_term
     other_build
@@ -506,6 +527,7 @@ an_interruption_loses_no_kept_result() {
 
 # An edit before the import stands for an upgrade: the same definition now gives another rubric than the kept one.
 only_the_staffs_later_edits_reach_a_kept_rubric() {
+    thorough || return
     stored_term f1c6599
     edit_course '.labs.raft.parts["2A"].tests = [{test: "TestInitialElection2A", points: 40}]'
     shows 0 '' term staff --import 2A 2B

@@ -85,6 +85,7 @@ namesakes_keep_their_own_lateness() {
 }
 
 a_person_may_change_their_name() {
+    thorough || return
     sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
     sheet 2B && upload 11 'New Name' two 02-15 && upload 12 'Other Name' one 02-15
     grades '30/0 30/3'
@@ -97,6 +98,7 @@ a_person_may_change_their_name() {
 }
 
 a_newcomer_inherits_nothing_from_a_namesake_who_has_left() {
+    thorough || return
     sheet 2A && upload 1 'Same Name' one 02-01 && upload 2 'Same Name' two 02-08
     sheet 2B && upload 11 'Same Name' one 02-15 && upload 13 'Same Name' three 02-15
     decide 'two@example.edu,2A,,-4,,,copied'
@@ -106,6 +108,7 @@ a_newcomer_inherits_nothing_from_a_namesake_who_has_left() {
 }
 
 a_login_that_has_changed_does_not_outrank_an_address() {
+    thorough || return
     sheet 2A Username && upload 1 'Ada Ash' ada 02-01 ash && upload 2 'Same Name' two 02-08 first
     sheet 2B Username && upload 11 'Ada Ash' ada 02-15 ash && upload 12 'Same Name' two 02-15 second
     sheet 2C Username && upload 21 'Ada Ash' ada 02-22 ash && upload 23 'Same Name' three 02-22 second
@@ -114,6 +117,7 @@ a_login_that_has_changed_does_not_outrank_an_address() {
 }
 
 namesakes_without_addresses_are_unclear_until_a_list_has_those() {
+    thorough || return
     sheet 2A && upload 1 'Same Name' '' 02-01 && upload 2 'Same Name' '' 02-08 && upload 3 'Zed Other' '' 02-03
     sheet 2B && upload 11 'Same Name' one 02-15 && upload 13 'Zed Other' zed 02-15
     grades '30/3 30/1'
@@ -137,6 +141,7 @@ a_score_that_depends_on_who_somebody_is_stops_the_term() {
 }
 
 the_university_may_change_all_addresses() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Bo Birch' bo 02-08
     sheet 2B && upload 11 'Ada Ash' ash 02-15 && upload 12 'Bo Birch' birch 02-15
     grades '30/3 30/0'
@@ -155,6 +160,7 @@ from_gradescope() {
 }
 
 the_other_platforms_have_lasting_ids() {
+    thorough || return
     for platform in blackboard gradescope; do
         rm -rf staff/{uploads,record,grades}
         "from_$platform" staff/uploads/2A ada 'Same Name' 1 && "from_$platform" staff/uploads/2A bo 'Same Name' 2
@@ -168,6 +174,7 @@ the_other_platforms_have_lasting_ids() {
 
 # Ada is punctual and Bo late, and Cy has missed 2A. All three hand in 2B together, and 2C alone.
 teams_form_and_split_and_free_days_carry_over_only_on_request() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01 && upload 2 'Bo Birch' bo 02-09
     sheet 2B && upload 11 'Ada Ash' ada 02-15 Red && upload 12 'Bo Birch' bo 02-15 Red && upload 13 'Cy Cedar' cy 02-15 Red
     sheet 2C && upload 21 'Ada Ash' ada 02-22 && upload 22 'Bo Birch' bo 02-22 && upload 23 'Cy Cedar' cy 02-22
@@ -248,6 +255,7 @@ a_course_without_the_key_imports_sums() {
 }
 
 an_excuse_concerns_its_deadline_and_withholds_the_sum() {
+    thorough || return
     canvas 2A/one.zip birchbo_102_2
     canvas 2B/one.zip ashada_101_3 && canvas 2B/two.zip birchbo_102_4
     put 2A/book.csv 'Student,ID,Section,Lab 2A (1)' 'Points Possible,,,30' 'Ada Ash,101,A,EX' 'Bo Birch,102,A,'
@@ -306,6 +314,7 @@ a_decision_holds_at_its_deadline_until_its_row_is_deleted() {
 }
 
 a_score_covers_only_the_tests_of_its_deadline() {
+    thorough || return
     settle '.parts += [{name: "strict", tests: [{needs: "2A", test: "TestStrictRefusedVote", points: 4},
                                                 {needs: "2B", test: "TestStrictOldLeader", points: 6}]}]' raft.json
     sheet 2A && upload 1 'Ada Ash' ada 02-01
@@ -326,6 +335,7 @@ a_score_covers_only_the_tests_of_its_deadline() {
 }
 
 an_extension_covers_its_own_deadline_unless_it_names_all() {
+    thorough || return
     settle '.late_days = 0' raft.json
     sheet 2A && upload 1 'Ada Ash' ada 02-03
     sheet 2B && upload 11 'Ada Ash' ada 02-17 && upload 12 'Eve Elm' eve 02-15
@@ -348,6 +358,7 @@ a_row_never_waits_for_a_deadline_that_others_replace() {
 }
 
 a_row_for_a_part_applies_within_a_larger_deadline() {
+    thorough || return
     settle 'del(.parts[].deadline)' raft.json
     sheet raft && upload 1 'Ada Ash' ada 02-03
     decide 'Ada Ash,2B,,,5,,agreed'
@@ -367,6 +378,7 @@ a_table_of_decisions_that_could_be_misread_stops_the_term() {
 }
 
 moodles_due_date_is_an_extension() {
+    thorough || return
     sheet 2A 'Due date' && upload 1 'Ada Ash' ada 02-06 '"Monday, 8 February 2027, 11:59 PM"'
     upload 2 'Bo Birch' bo 02-06 '"Monday, 1 February 2027, 11:59 PM"'
     grades '30/3 24/0'
@@ -374,6 +386,7 @@ moodles_due_date_is_an_extension() {
 
 # Such an upload looks like a fault of the machine.
 an_upload_that_was_not_graded_withholds_the_sum_unless_it_is_corrected() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01 && echo '#error No space left on device' >>"$file"
     upload 2 'Bo Birch' bo 02-01 && echo '#error No space left on device' >>"$file"
     sheet 2B && upload 11 'Ada Ash' ada 02-15 && upload 12 'Bo Birch' bo 02-15
@@ -398,6 +411,7 @@ new_code_never_gets_the_time_of_the_old() {
     before=$(listing)
     shows 2 '^    Ada Ash_1,2027-02-02T01:00:00Z for [0-9a-f]{8}$' term staff
     holds 'nothing has changed' test "$before" = "$(listing)"
+    thorough || return
 
     shows 2 'other code' term staff && confirm 2A
     grades 30/3
@@ -414,6 +428,7 @@ new_code_never_gets_the_time_of_the_old() {
 }
 
 old_code_keeps_its_time_under_a_newer_worksheet() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01
     grades 30/3
     sed -i s/02-01/02-09/ staff/uploads/2A/book.csv && echo notes >"${file%/*}/design.pdf"
@@ -431,6 +446,7 @@ canvas() {
 }
 
 canvas_gives_no_time_to_a_replaced_or_late_upload() {
+    thorough || return
     canvas 2A/submissions.zip ashada_101_1
     name=2A grades 30/3
     canvas 2A/submissions.zip ashada_101_2 'int second;'
@@ -445,6 +461,7 @@ canvas_gives_no_time_to_a_replaced_or_late_upload() {
 }
 
 a_resubmission_on_gradescope_has_its_own_name_and_time() {
+    thorough || return
     from_gradescope staff/uploads/2A/submissions ada 'Ada Ash' 1
     name=2A grades 30/3
     from_gradescope staff/uploads/2A/submissions-2 ada 'Ada Ash' 2 2027-02-06T09:00:00Z
@@ -453,6 +470,7 @@ a_resubmission_on_gradescope_has_its_own_name_and_time() {
 }
 
 an_acceptance_is_about_one_upload() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01
     decide 'Ada Ash,2A,,,,budget,slow'
     report='staff/grades/2A/reports/Ada Ash_1/report.json'
@@ -468,6 +486,7 @@ an_acceptance_is_about_one_upload() {
 }
 
 no_graded_upload_vanishes_unless_it_is_withdrawn() {
+    thorough || return
     canvas 2A/one.zip ashada_101_1 && canvas 2A/two.zip birchbo_102_2
     name=2A grades '30/3 30/3'
     canvas 2A/three.zip birchbo_102_3 'int second;'
@@ -482,6 +501,7 @@ no_graded_upload_vanishes_unless_it_is_withdrawn() {
 # ---- Folders ----
 
 a_students_own_archive_is_no_download() {
+    thorough || return
     settle 'del(.parts[].deadline)' raft.json
     mkdir -p staff/uploads/2A/bo && cp "$scratch/raft.c" staff/uploads/2A/bo && echo notes >notes.txt
     zip -qj staff/uploads/2A/ada.zip "$scratch/raft.c" notes.txt
@@ -524,6 +544,7 @@ a_graded_deadline_keeps_its_tests() {
 }
 
 the_course_settles_a_column_that_is_in_doubt() {
+    thorough || return
     canvas 2A/submissions.zip ashada_101_1
     put 2A/book.csv 'Student,ID,Section,Lab 2A (1),Quiz 2A (2),Lab 12A (3)' 'Points Possible,,,60,5,5' 'Ada Ash,101,A,,,'
     shows 2 'unclear where the scores go; .*"columns": \{"2A"' term staff
@@ -533,6 +554,7 @@ the_course_settles_a_column_that_is_in_doubt() {
 }
 
 a_preview_lists_the_changes_and_writes_nothing() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-06
     grades 24/0
     sheet 2B && upload 11 'Ada Ash' ada 02-15
@@ -546,6 +568,7 @@ a_preview_lists_the_changes_and_writes_nothing() {
 first_seed() { jq -r '.tests[0].runs[0].seed' "$1/report.json"; }
 
 each_deadline_has_seeds_that_nothing_else_reveals() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-01
     sheet 2B && upload 11 'Ada Ash' ada 02-15
     sheet later && upload 1 'Ada Ash' ada 03-01
@@ -560,6 +583,7 @@ each_deadline_has_seeds_that_nothing_else_reveals() {
 }
 
 a_damaged_record_gives_the_same_scores_or_a_message() {
+    thorough || return
     sheet 2A && upload 1 'Ada Ash' ada 02-06
     sheet 2B && upload 11 'Ada Ash' ada 02-15
     grades 30/0
@@ -585,6 +609,7 @@ a_damaged_record_gives_the_same_scores_or_a_message() {
 # ---- Interruptions ----
 
 the_same_command_finishes_after_a_kill_or_a_full_disk() {
+    thorough || return
     cc -D_GNU_SOURCE -shared -fPIC -o failing.so "$root/tests/e2e/failing_batch.c" || return
     sheet 2A && upload 1 'Ada Ash' ada 02-06
     grades 24/0
@@ -625,6 +650,7 @@ a_second_command_waits_for_the_first() {
 
 # The clocks went back the day before.
 a_deadline_follows_the_zone_of_the_course() {
+    thorough || return
     put 2A/times.csv name,submitted 'ada,2027-11-08 23:30' && cp "$scratch/raft.c" staff/uploads/2A/ada.c
     settle '.late_days = 0 | .parts = [.parts[0] | .deadline = "2027-11-08 23:59"]' raft.json
     name=2A grades 30/

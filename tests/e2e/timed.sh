@@ -107,6 +107,8 @@ plant noleader kvraft1 bad
 shows 1 E501 run --lab kvraft1 --partition leader@2s-4s --pause leader@5s-7s --crash leader@8s-9s --seeds 100 --fail-fast \
     --no-diagnosis --impl bad
 
+thorough || facts_exit
+
 shows 1 '^shrunk to [1-4] steps .*each is needed' shrink --seconds 3600
 json_has shrunk.json '[.steps[].do] | index("outage") == null'
 shows 1 E501 run shrunk.json --impl bad --fail-fast --no-diagnosis

@@ -30,8 +30,9 @@ stop() {
     IFS=', ' read -ra names <<<"${*:2}"
     mapfile -t names < <("$lab" list "${names[@]}" --json | jq -r '.[].name')
     : >"$scratch/steps"
-    for ((round = 0; round < 2 * EFFORT; round++)); do
+    for ((round = 0; round < 3 * EFFORT; round++)); do
         turn=$((turn + 1))
+        [ $round != 2 ] || ((EFFORT > 1)) || continue
         mapfile -t some < <(for i in {0..4}; do
             echo "${names[(turn + i * (${#names[@]} / 5 + 1)) % ${#names[@]}]}"
         done)
@@ -41,7 +42,6 @@ stop() {
         grep -EA 12 "$accusation" "$out" >>"$scratch/steps"
         stopped=$((stopped + $(grep -c '^timeout ' "$out")))
     done
-    turn=$((turn + 1)) # so that the next solution begins in the other mode
     cp "$scratch/steps" "$out"
     [ $stopped -gt 0 ] && [ ! -s "$out" ]
     fact "${1##*/} is accused in none of $stopped stopped runs" $?
@@ -54,28 +54,30 @@ staged() {
     holds "${so##*/} compiles" cc "${flags[@]}" -w -O0 -o "$so" "$scratch/stage.c"
 }
 
-rafts=(build/plain/{raft,compact,fullraft}.so build/plain/zoo/*.so build/plain/mutants/right/*.so)
+rafts=(build/plain/compact.so)
+! thorough || rafts=(build/plain/{raft,compact,fullraft}.so build/plain/zoo/*.so build/plain/mutants/right/*.so)
 for so in "${rafts[@]}"; do
     stop "$so" 2 swarm strict contract
 done
 
 # Unfinished Rafts, and field names that say the opposite or nothing. The last
 # script makes a Raft save its log only when its term changes, which 2B allows.
-while read -r stage option parts script; do
+while read -r level stage option parts script; do
+    [ "$level" = quick ] || thorough || continue
     [ "$option" != - ] || option=
     staged raft "$stage" "$script" ${option:+"$option"}
     stop "$so" "$parts"
 done <<'T'
-2A - 2A
-2B - 2A,2B
-2A -DNO_LAB_STATE 2A
-2B -DNO_LAB_STATE 2A,2B
-2C - 2A,2B,2C
-2D -DSAVE_TAIL 2
-2D -DNO_LAB_STATE 2
-2D - 2 s/prev_index/pi/g; s/last_term/lt/g; s/voted_for/vf/g
-2D - 2 s/\bbase\b/origin/g; s/leader_commit/lc/g
-2D - 2 s/prev_index/pi/g; s/voted_for/vf/g; s/^RPCS/RAFT_NAMES("pi=prev_log_index vf=voted_for"); &/
+all 2A - 2A
+quick 2B - 2A,2B
+all 2A -DNO_LAB_STATE 2A
+all 2B -DNO_LAB_STATE 2A,2B
+all 2C - 2A,2B,2C
+all 2D -DSAVE_TAIL 2
+all 2D -DNO_LAB_STATE 2
+all 2D - 2 s/prev_index/pi/g; s/last_term/lt/g; s/voted_for/vf/g
+all 2D - 2 s/\bbase\b/origin/g; s/leader_commit/lc/g
+all 2D - 2 s/prev_index/pi/g; s/voted_for/vf/g; s/^RPCS/RAFT_NAMES("pi=prev_log_index vf=voted_for"); &/
 T
 
 # Names that must be guessed. Two of the orders mislead the guess.
@@ -91,29 +93,31 @@ s/(U64.(prev|last)_log_index.) (U64.(prev|last)_log_term.)/\3 \1/
 s/(U64.current_term.) (INT.voted_for.)/\2 \1/
 T
 
-stop build/plain/fullraft.so partial members joint transfer reads
-# The references, and other Rafts below them.
-for so in build/plain/{kvraft,zoo/loyal}.so; do
-    stop "$so" TestUnreliable3A TestPersistPartition3A 3B
-done
-while read -r name parts; do
-    for stage in $(tests/stages/cut.sh "$name"); do
-        # This one fails within the first second, before any limit can stop it.
-        [ "$stage" != unbalanced ] || continue
-        staged "$name" "$stage" ''
-        stop "$so" "$parts"
+if thorough; then
+    stop build/plain/fullraft.so partial members joint transfer reads
+    # The references, and other Rafts below them.
+    for so in build/plain/{kvraft,zoo/loyal}.so; do
+        stop "$so" TestUnreliable3A TestPersistPartition3A 3B
     done
-done <<'T'
+    while read -r name parts; do
+        for stage in $(tests/stages/cut.sh "$name"); do
+            # This one fails within the first second, before any limit can stop it.
+            [ "$stage" != unbalanced ] || continue
+            staged "$name" "$stage" ''
+            stop "$so" "$parts"
+        done
+    done <<'T'
 kvsrv TestConcurrentKVSrv,TestUnreliableKVSrv
 kvsrv1 kvsrv1
 rsm RSM
 kvraft TestUnreliable3A,TestPersistPartition3A,TestSnapshotRecover3B
 shardctrler shardctrler
 T
-stop build/plain/kvsrv1.so lock
-stop build/plain/kvraft1.so 'TestPersist*KVRaft1'
-stop build/plain/shardkv.so 'TestShard[J-S]*'
-stop build/plain/shardkv1.so 'Test[JP]*5[AC]'
+    stop build/plain/kvsrv1.so lock
+    stop build/plain/kvraft1.so 'TestPersist*KVRaft1'
+    stop build/plain/shardkv.so 'TestShard[J-S]*'
+    stop build/plain/shardkv1.so 'Test[JP]*5[AC]'
+fi
 
 # ---- One faulty server among correct ones ----
 
@@ -125,9 +129,11 @@ for i in 0 1; do
     sed -E "${scripts[i]}" tests/plugins/compact/raft.c >"$scratch/good.c"
     holds "the correct Raft compiles" cc -c -fPIC -w -I. "${renames[@]}" -o "$scratch/good$i.o" "$scratch/good.c"
 done
-turn=0 accused=0
+turn=0 accused=0 seeds=$EFFORT
 for patch in tests/mutants/causes/*.patch; do
     test=$(sed -n 's/^Test: \([^ ]*\).*/\1/p' "$patch" | head -n 1)
+    # The short form needs one step at least, which its few mutants take only at some seeds.
+    thorough || in_turn 15 || { [ $accused = 0 ] && grep -q '^Says: mistake' "$patch"; } || continue
     grep -q '^Says: ' "$patch" || continue
     grep -q '^+++ .*compact/raft.c' "$patch" || continue
     ! grep -q '^Base:\|^[-+].*RECORD' "$patch" || continue
@@ -140,7 +146,7 @@ for patch in tests/mutants/causes/*.patch; do
     cc "${flags[@]}" -w -O0 -DFAULTY=$((turn % 3)) -include tools/mutants/no_assertions.h \
         -o "$scratch/one.so" "$scratch/one.c" "$scratch/good$((turn / 2 % 2)).o" &&
         "$lab" test "$test" TestRejoin2B TestSwarmThree $(mode) \
-            --seeds "$EFFORT" --impl "$scratch/one.so" --report "$report" >"$out" 2>&1
+            --seeds "$seeds" --impl "$scratch/one.so" --report "$report" >"$out" 2>&1
     servers=$(jq -c '[.. | .diagnosis? | .server? | numbers] | unique' "$report")
     [ "$servers" = '[]' ] || [ "$servers" = "[$((turn % 3))]" ]
     fact "${patch##*/} on server $((turn % 3)): the steps name $servers" $? "$(grep -B 3 '^  mistake: ' "$out")"

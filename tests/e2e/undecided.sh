@@ -50,6 +50,8 @@ rubric TestSometimes 3
 shows 0 '^total +10 of +10 ' grade "${course[@]}" --no-judge
 json_has report.json '.replaced == 1 and .provisional == null'
 
+thorough || facts_exit
+
 shows 1 '^0 passed, 0 failed, 1 not judged$' test TestSometimes --seed 3 "${course[@]}"
 has 'the search gave up'
 has 'explain E909 --course staff --lab abd$'

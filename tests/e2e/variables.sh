@@ -75,6 +75,8 @@ has_no $'\033'
 shows 1 '^lines are not shown for a compiled plug-in' why "${failing[@]}" --seconds 3600 --impl ./plain.so --server 2
 has '^  saved.log_count +1 +2 +2$'
 
+thorough || facts_exit
+
 # ---- Types whose values are easy to get wrong
 # shown <compiler> <source in tests/data/variables> <options...>: the rows of the struct
 # `shown` are those of the source's comments.

@@ -31,6 +31,8 @@ count() {
 draw eight run TestStrictFigure8 --impl ./old.so --no-diagnosis
 shows 2 'is an input of this command' view eight.tape -o ./eight.tape
 
+thorough || facts_exit
+
 ln -s "$root"/build/plain/mutants/raft/01-*.so logs.so
 ln -s "$root"/build/plain/mutants/raft/05-*.so unsaved.so
 ln -s "$root"/build/plain/mutants/raft/07-*.so vote.so

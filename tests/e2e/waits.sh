@@ -36,6 +36,7 @@ CASES
     has '^pass +TestInitialElection2A +2/2 '
 
     rejects 'absent.json' test 2A --spare absent.json
+    thorough || return
     shows 0 '^not checked for races.*: TestInitialElection2A$' test 2A --spare own.json --race
     has '^pass +TestReElection2A'
     shows 0 '^pass +TestInitialElection2A' test TestInitialElection2A --spare own.json --race
@@ -47,6 +48,7 @@ a_folder_spares_a_test_unless_it_is_named() {
     has '^pass +TestContractTimeouts +2/2$'
     expect 0 '^pass +TestContractLongLog +2/2$' make -s test TEST=TestContractLongLog SEEDS=2
 
+    thorough || return
     expect 0 '^not checked for races.*: TestContractLongLog$' make -s race PART=contract SEEDS=1
 }
 
@@ -80,6 +82,7 @@ printed_lines() { "$lab" "$@" TestInitialElection2A --seed 1 --impl talker.so 2>
 hidden_output_ends_with_the_last_line() {
     local language print end
     while IFS='|' read -r language print end; do
+        [ "$language" = c ] || thorough || continue
         write_talker "$language" "$print" "$end"
         "$lab" test TestInitialElection2A --impl talker.so --no-diagnosis --json report.json >/dev/null
         jq -r '.tests[0].runs[0].output' report.json | grep -o 'said [0-9]*' >hidden
@@ -160,6 +163,7 @@ the_first_endless_loop_ends_the_tests() {
     shows 1 '^62 passed, 1 failed, 137 not run$' test 2B --brief --seeds 20 --policy mixed --impl loop.so -j 4
     has 'endless loop: 1 s of CPU time .* at index_after_refusal'
 
+    thorough || return
     shows 1 '^62 passed, 1 failed, 137 not run$' test 2B --brief --seeds 20 --policy mixed --impl loop.so -j 1
 
     # This gdb ends at once.

@@ -72,6 +72,7 @@ explain TestStepHeartbeats --seed 1
 has 'also found: mutex held over a call: server0/aeThread'
 has 'ticker waits for a mutex held by server0/aeThread'
 screen_is why/raft-holds-mutex-over-call
+thorough || facts_exit
 
 # ---- The record is found without its name, without reports, and behind a copy
 

@@ -47,6 +47,8 @@ has 'saved_bytes is 0'
 marks_only 0
 screen_is why/gossip-save-overwrites-log
 
+thorough || facts_exit
+
 plant_in_design shardkv ready-too-early tests/designs/raft.c
 explain TestShardBacklog --seed 1 --policy mixed
 quotes 'page->ready = newest(kv) >= move->number;'

@@ -36,6 +36,7 @@ is_explained_alike() {
 a_broken_rule_is_explained_alike() {
     is_explained_alike 's/^        rf->saved.voted_for = args->candidate_id;//' TestStrictSimultaneousVotes \
         'if \(args->term == rf->saved.current_term'
+    thorough || return
     is_explained_alike 's/ && job->args.term == rf->saved.current_term\) \{/) {/' \
         TestStrictStaleAppendReply 'rf->match_index\[p\] = m;'
     is_explained_alike 's/if \(args->leader_commit > [a-zA-Z_>-]*/if (false/' TestBasicAgree2B
@@ -45,11 +46,13 @@ a_broken_rule_is_explained_alike() {
 }
 
 a_deadlock_is_explained_alike() {
+    thorough || return
     is_explained_alike '/^static void aeThread/,/^}/{/mutex_lock/d; s/^    if \(!call_/    pthread_mutex_lock(\&rf->mu);\n&/}' \
         TestStepHeartbeats 'while \(timer_wait'
 }
 
 a_crash_is_explained_alike() {
+    thorough || return
     is_explained_alike 's/^    checkTerm\(rf, reply.term\);/    LIST_AT(rf->saved.log, 7).term++;/' \
         TestInitialElection2A 'LIST_AT'
 }

@@ -45,6 +45,8 @@ quotes 'rf->applying = true;'
 has_no 'in ticker\('
 screen_is why/raft-silent-while-applying
 
+thorough || facts_exit
+
 # The former leader wins the election that its silence has caused.
 plant_patch why/backs-off-from-follower tests/designs/raft.c
 explain_incident E314 --crash follower@2s-22s --expect no-new-leader@2s-26s --unreachable fail

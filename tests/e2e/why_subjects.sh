@@ -68,6 +68,8 @@ has_no ' passing'
 shows 1 ' 4 in stand_for_election\(\), raft.c' "${stuck[@]}" --branches
 shows 2 'leave out' "${stuck[@]}" --branches --var votes
 
+thorough || facts_exit
+
 # ---- The call, the size or the server that a rule names
 
 plant_patch stacks/spare-shard "$root"/tests/designs/shardkv/*.c

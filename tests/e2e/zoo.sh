@@ -39,6 +39,8 @@ caught() {
 passes postbox 1 strict 2A 2B
 caught postbox:figure-8
 
+thorough || facts_exit
+
 holds "every patch applies to every design that can have its bug" tests/zoo/plant.py --check
 passes sloth 2 strict 2A 2B
 caught ballots:old-votes pigeon:old-acks pigeon:figure-8

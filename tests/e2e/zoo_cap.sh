@@ -40,6 +40,8 @@ stays_capped() {
 
 stays_capped compact old-snapshot crashed
 
+thorough || facts_exit
+
 # The wrappers themselves are safe. Only the one that stalls breaks the contract (R5).
 grades compact none stalls '.score > 85 and (.safety_cap.reason | . != "unsafe" and . != "crashed")'
 for wrapper in refuses tunnels asserts; do

@@ -19,7 +19,7 @@ SANITIZED := batch_defaults class decisions downloads hunt shrink term_accidents
 ROWS := \
     $(call unit_stages,asan,$(UNITS_OF_TESTER)) \
     $(foreach s,$(SANITIZED),$(call stage,$(s)-asan,$(call needs_of,$(s)) program-asan build/asan/raft-race.so,\
-        lab=$$$$PWD/tests/support/sanitized.sh tests/e2e/$(s).sh)) \
+        THOROUGH= lab=$$$$PWD/tests/support/sanitized.sh tests/e2e/$(s).sh)) \
     $(foreach v,clang tsan,$(call unit_stages,$(v),$(notdir $(units_$(v))))) \
     $(call stage,clang-hashes,recorded-clang,CC=$(CLANG) tools/platforms/hashes.sh build/clang/raftlab) \
     $(call stage,all-builds,,make -s determinism) \
@@ -69,15 +69,16 @@ ROWS += \
     $(call uncounted,fault-reasons,raftlab,tools/docs/faults.py --seeds 100000) \
     $(call uncounted,bench,,make -s bench) \
     $(call uncounted,bench-cluster,,make -s bench-cluster ROUNDS=1) \
-    $(call stage,effort,,make -s check-all EFFORT=5)
+    $(call stage,effort,,make -s check-all THOROUGH=1 EFFORT=5)
 
 # On two slow cores, some rows take hours.
 $(ROWS:%=check-%): export STAGE_LIMIT_S := 43200
+$(ROWS:%=check-%): export THOROUGH := 1
 
 ##@ Release
 
 # One after the other, because the benchmarks need an idle machine.
-check-release: ## run check-all with EFFORT=5, and test other builds and systems; as root
+check-release: ## run every test with EFFORT=5, and test other builds and systems; as root
 	@tools/stages.sh forget $(ROWS)
 	-@for row in $(ROWS); do SUM_LATER=yes $(MAKE) -s DEV=1 CI=true check-$$row; done
 	@CI=true tools/stages.sh sum $(ROWS)

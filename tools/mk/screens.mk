@@ -11,7 +11,7 @@ screens: $(screens_need) ## rewrite the screens of why, next, shrink and grade i
 	@status=0; \
 	for script in $(SCREEN_SCRIPTS); do \
 	    echo "Running $$script."; \
-	    output=$$(REWRITE_SCREENS=1 $$script 2>&1) || status=1; \
+	    output=$$(REWRITE_SCREENS=1 THOROUGH=1 $$script 2>&1) || status=1; \
 	    printf '%s\n' "$$output" | awk '!/^ok / || /# SKIP/'; \
 	done; \
 	exit $$status

@@ -37,7 +37,7 @@ fi
 
 cat >"$top/init" <<END
 #!/bin/bash
-export PATH=/usr/bin:/usr/sbin HOME=/tmp
+export PATH=/usr/bin:/usr/sbin HOME=/tmp THOROUGH=1
 set -e # Linux ends with its first process, and then qemu does
 mkdir -p /proc /dev /tmp /raftlab /shared
 busybox mount -t proc none /proc

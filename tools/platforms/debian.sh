@@ -45,7 +45,7 @@ step_check() {
     [ -z "${RAFTLAB_TESTDATA-}" ] || cp -RT "$RAFTLAB_TESTDATA/" "$system/student/testdata"
     in_tree root 'make deps-of-every-script'
     in_tree student "export RAFTLAB_TESTDATA=${RAFTLAB_TESTDATA:+/student/testdata}; make grade; make check
-        make check-all 'LIST=\$(SCRIPTS)'"
+        make check-all 'LIST=\$(filter-out \$(EXPENSIVE),\$(SCRIPTS))'"
 }
 
 step_test() {

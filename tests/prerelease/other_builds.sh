@@ -54,7 +54,7 @@ what_the_address_sanitizer_finds_has_places() {
 
     expect 1 '^crash ' build/asan/raftlab test TestManyElections2A --impl build/asan/plugins/segfault.so
     has 'UndefinedBehaviorSanitizer stops server0/raft_make: .* null pointer'
-    has 'raft_make \(bad/segfault.c:[0-9]+\)'
+    has 'in misbehave \(bad/segfault.c:[0-9]+\)'
 }
 
 correct_code_has_no_race_on_real_threads() {

@@ -81,7 +81,7 @@ no_autograder_for_classroom_50_has_a_solution() {
     thorough || return
     local name
     for name in $(lab_names); do
-        in_turn 6 || continue
+        in_turn 5 || continue
         holds "$name gets its autograders" "$lab" autograder "$case_folder/$name" --lab "$name"
         has_no_solution "$case_folder/$name/classroom50"
     done

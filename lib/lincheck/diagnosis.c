@@ -6,7 +6,9 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "lincheck/list.h"
 #include "lincheck/model_registers.h"
+#include "lincheck/numbering.h"
 
 /* ---- Sources -------------------------------------------------------------*/
 
@@ -43,6 +45,15 @@ bool diagnosis_is_source(const struct diagnosis *diagnosis,
     return history->model->could_give(history->values, op, &needed);
 }
 
+bool diagnosis_is_lost(const struct diagnosis *diagnosis,
+                       const struct lin_op *op)
+{
+    return diagnosis->history->model == &lin_set && op->function == LIN_ADD &&
+           op->key == diagnosis->blocked->key &&
+           op->ret < diagnosis->blocked->call &&
+           !diagnosis_is_source(diagnosis, op);
+}
+
 bool diagnosis_initial_is_source(const struct diagnosis *diagnosis)
 {
     const struct lin_history *history = diagnosis->history;
@@ -53,6 +64,27 @@ bool diagnosis_initial_is_source(const struct diagnosis *diagnosis)
 
 /* ---- The prefix ----------------------------------------------------------*/
 
+/* Return the state after an operation of the prefix. A set is only collected,
+ * because sorting each of its states takes quadratic time and memory. */
+static uint32_t replay(const struct diagnosis *diagnosis, struct lin_op op,
+                       struct numbering *added)
+{
+    const struct lin_history *history = diagnosis->history;
+    if (history->model == &lin_set) {
+        uint32_t next = added->count;
+        return op.function == LIN_ADD && numbering_add(added, op.value) == next
+                   ? values_append(history->values, diagnosis->state,
+                                   list_of(history->values, op.value))
+                   : diagnosis->state;
+    }
+
+    /* If it returns after the prefix, it may take any value there. */
+    if (op.function == LIN_DEQUEUE) {
+        op.ret = LIN_OPEN;
+    }
+    return history->model->step(history->values, diagnosis->state, &op);
+}
+
 /* Execute the prefix: find positions, the state after it, and what changes the
  * state after each position. */
 static void replay_prefix(struct diagnosis *diagnosis)
@@ -60,22 +92,29 @@ static void replay_prefix(struct diagnosis *diagnosis)
     const struct lin_history *history = diagnosis->history;
     const struct lin_key_result *key = diagnosis->key;
     bool *changes = lab_xcalloc(key->prefix_count + 1, sizeof(*changes));
+    struct numbering added;
+    numbering_init(&added, history->model == &lin_set ? key->prefix_count : 0);
     for (size_t i = 0; i < key->prefix_count; i++) {
         LAB_ASSERT(key->prefix[i] < history->count);
         const struct lin_op *op = &history->ops[key->prefix[i]];
-        LAB_ASSERT(op != diagnosis->blocked);
+        LAB_ASSERT(op != diagnosis->blocked || op->function == LIN_DEQUEUE);
         LAB_ASSERT(diagnosis->position[key->prefix[i]] == 0);
         diagnosis->position[key->prefix[i]] = (uint32_t)i + 1;
         if (op->key != diagnosis->blocked->key) {
             diagnosis->has_other_keys = true;
             continue;
         }
-        uint32_t after =
-            history->model->step(history->values, diagnosis->state, op);
+        uint32_t after = replay(diagnosis, *op, &added);
         LAB_ASSERT(after != LIN_IMPOSSIBLE);
         changes[i] = after != diagnosis->state;
         diagnosis->state = after;
     }
+    if (added.count > 0) { /* an add sorts the set */
+        struct lin_op again = {.function = LIN_ADD, .value = added.values[0]};
+        diagnosis->state =
+            lin_set.step(history->values, diagnosis->state, &again);
+    }
+    numbering_release(&added);
     const struct lin_op *next = NULL;
     for (size_t i = key->prefix_count; i-- > 0;) {
         diagnosis->next[i + 1] = next;

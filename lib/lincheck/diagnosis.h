@@ -62,6 +62,11 @@ struct reason diagnosis_reason(const struct diagnosis *diagnosis,
 bool diagnosis_initial_is_source(const struct diagnosis *diagnosis);
 struct reason diagnosis_initial_reason(const struct diagnosis *diagnosis);
 
+/* Is this an add to a set that returned before the blocked read was called, and
+ * whose element that read lacks? */
+bool diagnosis_is_lost(const struct diagnosis *diagnosis,
+                       const struct lin_op *op);
+
 /* Was this operation on blocked's key pending when blocked returned? Open
  * operations that change no state do not count. */
 bool diagnosis_is_pending(const struct diagnosis *diagnosis,

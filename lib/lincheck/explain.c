@@ -551,6 +551,7 @@ static void print_key(const struct page *page)
                 ? "linearization point exists for"
                 : "linearizable prefix includes the return of");
     print_op(page, blocked);
+    print_last(page, diagnosis_is_lost, "it misses acknowledged adds:", false);
     print_prefix(page);
     print_state(page);
     print_sources(page);

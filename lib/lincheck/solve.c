@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "lincheck/impossible.h"
+#include "lincheck/sets.h"
 #include "lincheck/turns.h"
 #include "lincheck/txn_infer.h"
 #include "lincheck/window.h"
@@ -57,7 +58,7 @@ static bool solve_kv(const struct partition *part, struct lin_history *history,
 void solve(const struct partition *part, struct lin_history *history,
            const struct search_options *options, struct search_result *result)
 {
-    if (zones_run(part, history, result) ||
+    if (zones_run(part, history, result) || sets_run(part, history, result) ||
         (history->model == &lin_registers &&
          txn_infer_run(part, history, options->limits, result))) {
         return;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lincheck/lincheck.h"
+#include "lincheck/model.h"
 #include "tests/support/busy_history.h"
 #include "tests/support/suites.h"
 
@@ -51,7 +52,8 @@ START_TEST(large_states_do_not_overrun_the_memory)
 {
     enum { COUNT = 12, SIZE = 1 << 15, MOST = 8 << 20 };
     static char text[SIZE];
-    struct lin_history *history = lin_history_new(&lin_set);
+    struct lin_model searched = lin_set; /* sets.c takes only the original */
+    struct lin_history *history = lin_history_new(&searched);
     struct lin_options options = {.steps = 100000, .bytes = MOST};
     struct lin_result result;
     struct bytes value = bytes_of(text, SIZE), wrong = {0};

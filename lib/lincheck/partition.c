@@ -41,6 +41,31 @@ static bool is_relevant(const struct lin_history *history,
            (op->ret != LIN_OPEN || !history->model->is_pure(op));
 }
 
+/* Number the values that the complete dequeues among the operations return. */
+static void find_dequeued(struct numbering *dequeued,
+                          const struct lin_history *history,
+                          const uint32_t *ops, size_t count)
+{
+    numbering_init(dequeued, history->model == &lin_queue ? count : 0);
+    for (size_t i = 0; i < count && history->model == &lin_queue; i++) {
+        const struct lin_op *op = &history->ops[ops[i]];
+        if (op->function == LIN_DEQUEUE && op->ret != LIN_OPEN) {
+            numbering_add(dequeued, op->value);
+        }
+    }
+}
+
+/* An open enqueue whose value nobody receives can be removed from any
+ * linearization, together with the open dequeue that takes the value. */
+static bool is_unreceived(const struct numbering *dequeued,
+                          const struct lin_history *history,
+                          const struct lin_op *op)
+{
+    return history->model == &lin_queue && op->function == LIN_ENQUEUE &&
+           op->ret == LIN_OPEN &&
+           numbering_find(dequeued, op->value) == NUMBERING_NONE;
+}
+
 /* Return the endpoints of the relevant operations in time order, the caller's
  * to free(). */
 static struct endpoint *endpoints_of(const struct lin_history *history,
@@ -49,15 +74,19 @@ static struct endpoint *endpoints_of(const struct lin_history *history,
 {
     struct endpoint *endpoints = lab_xcalloc(2 * count + 1, sizeof(*endpoints));
     size_t n = 0;
+    struct numbering dequeued;
+    find_dequeued(&dequeued, history, ops, count);
     for (size_t i = 0; i < count; i++) {
         const struct lin_op *op = &history->ops[ops[i]];
-        if (is_relevant(history, op)) {
+        if (is_relevant(history, op) &&
+            !is_unreceived(&dequeued, history, op)) {
             endpoints[n++] = (struct endpoint){op->call, ops[i], false};
             if (op->ret != LIN_OPEN) {
                 endpoints[n++] = (struct endpoint){op->ret, ops[i], true};
             }
         }
     }
+    numbering_release(&dequeued);
     qsort(endpoints, n, sizeof(*endpoints), by_time);
     *endpoint_count = n;
     return endpoints;

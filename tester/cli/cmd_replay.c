@@ -12,6 +12,7 @@
 #include "tester/cluster/scenario/format/scenario.h"
 #include "tester/debug/diagnose/callers.h"
 #include "tester/debug/diagnose/diagnosis.h"
+#include "tester/debug/shrink/failing_run.h"
 #include "tester/debug/variables/variables.h"
 #include "tester/run/process/runner.h"
 #include "tester/run/report/logview.h"
@@ -214,7 +215,7 @@ static int run_replay(struct replay *replay, struct implementation *impl)
     return end_replay(replay);
 }
 
-static int replay_one(const struct options *options,
+static int replay_one(struct options *options,
                       const struct lab_test *test, const struct taped *taped)
 {
     struct implementation impl;
@@ -231,6 +232,7 @@ static int replay_one(const struct options *options,
         results_init(&replay.results, &test, 1, options->seed, 1);
         replay.results.given = impl.code;
         if (implementation_has(&impl, test)) {
+            failing_run_expose(options, &impl, test);
             status = run_replay(&replay, &impl);
         }
         results_release(&replay.results);
@@ -307,7 +309,7 @@ static int cmd_replay(const struct options *given)
         return STATUS_USAGE;
     }
     if (selection.count == 1) {
-        status = replay_one(options, selection.tests[0], NULL);
+        status = replay_one(&last, selection.tests[0], NULL);
     } else {
         complain("replay: '%s' selects %zu tests; replay takes one",
                  options->names[0], selection.count);

@@ -1,5 +1,5 @@
 /* failing_run.h - the failing run that a command line names.
- * Layer: tester/debug/shrink. For the commands shrink and why. */
+ * Layer: tester/debug/shrink. For the commands that repeat such a run. */
 #ifndef TESTER_DEBUG_SHRINK_FAILING_RUN_H
 #define TESTER_DEBUG_SHRINK_FAILING_RUN_H
 
@@ -9,6 +9,13 @@
  * then fills in the options. NULL: one line says what is wrong. */
 const struct lab_test *failing_run_test(struct options *options,
                                         const char *command);
+
+/* A lab's folder runs tests as a grade does, where a rule that only lab_state()
+ * shows to be broken is a warning. If the run passes that way, let such a rule
+ * end it, as it would end the last failure. This takes one run, and blocks. */
+void failing_run_expose(struct options *options,
+                        const struct implementation *impl,
+                        const struct lab_test *test);
 
 /* Store a path without its ending. False: one line says that it has another, or
  * that no file can be written there. */

@@ -33,11 +33,11 @@ next_command() { sed -n '/^Next: /,$p' "$out" | sed '1s/^Next: //'; }
 tally tests/support/drawn_options.py "$lab" 1 2 raft fullraft kvraft kvraft1 "raft:$build/compact.so"
 
 # 0.7 saved these files, and 0.8 counted so many RPCs, bytes and commits. The reference
-# has changed since, so two of them run on code that has not.
+# has changed since, so two of them run on code that has not. A grade's checks add nothing to such a run.
 mkdir service && cp tests/plugins/compact/raft.c tests/plugins/learner/kvraft.c service
-shows 0 ' 1125 +82027 +144 ' run tests/data/timed/0.7-mixed.json
-shows 0 ' 494 +11063 +59 ' run tests/data/timed/0.7-leader.json --impl "$build/compact.so"
-shows 0 ' 1793 +39815 +92 ' run tests/data/timed/0.7-service.json --impl service
+shows 0 ' 1125 +82027 +144 ' run tests/data/timed/0.7-mixed.json --require-optional
+shows 0 ' 494 +11063 +59 ' run tests/data/timed/0.7-leader.json --impl "$build/compact.so" --require-optional
+shows 0 ' 1793 +39815 +92 ' run tests/data/timed/0.7-service.json --impl service --require-optional
 
 # ---- What 0.7 could not tell -------------------------------------------------
 
@@ -145,7 +145,7 @@ ends 0 run --load 1s
 has_no 'first new entry'
 rejects 'longer than the span' run --expect commits:5s@3s-4s
 ends 0 run --load none --json report.json
-json_has report.json '[.. | .commits? // empty] | unique == [1]'
+json_has report.json '[.. | .commits? // empty] | unique == [1 + 5]' # the demand, and each server's turn
 
 # ---- Timed steps in a file ---------------------------------------------------
 
@@ -184,7 +184,7 @@ expect 2 'only for raft' make -s -C mine/kvsrv run ARGS='--drop 20%'
 
 names() { grep -oE -- '--[a-z-]+' | grep -vx -- --help | sort -u; }
 holds 'make knows all fault options' diff <("$lab" help faults | grep -oE '^  --[-a-z]+(, --[-a-z]+)?' | names) \
-    <(grep -A 1 '^fault_options' "$root/course/handout/lab.mk" | names)
+    <(grep -A 2 '^fault_options' "$root/course/handout/lab.mk" | names)
 
 # ---- The help's examples, and more designs -----------------------------------
 

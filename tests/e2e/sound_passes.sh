@@ -101,12 +101,13 @@ the_last_command_does_not_repair_a_stuck_follower() {
         run "${restarts[@]}" --snapshots 10 --impl offset.c --time-limit 200 --no-diagnosis
 }
 
-a_file_without_a_demand_says_that_a_follower_may_be_stuck() {
+a_file_without_a_demand_fails_if_a_follower_is_stuck() {
     write_transfers
     "$lab" run "${restarts[@]}" --snapshots 10 -o saved.json >/dev/null
     jq '.steps |= map(select(.do != "demand"))' saved.json >open.json
 
-    shows 0 '^not checked: that the followers catch up.* no demand' run open.json --impl offset.c --no-diagnosis
+    shows 1 'server 1 had not applied index' run open.json --impl offset.c --no-diagnosis
+    shows 0 '^10 passed' run open.json --impl chunks.c --seeds 10
 }
 
 nor_does_the_last_call_of_a_clerk() {

@@ -138,6 +138,15 @@ _Noreturn static void fail_agreement(struct cluster *c, uint64_t value,
                  seconds, count, expected, name.text, index, name.origin);
 }
 
+sim_ns agree_pause(struct cluster *c)
+{
+    sim_ns began = sim_now();
+    if (c->lab->before_retry) {
+        c->lab->before_retry(c);
+    }
+    return sim_now() - began;
+}
+
 uint64_t cluster_agree(struct cluster *c, struct command command, int expected,
                        enum retry retry)
 {
@@ -163,6 +172,7 @@ uint64_t cluster_agree(struct cluster *c, struct command command, int expected,
         if (retry == NO_RETRY) {
             fail_agreement(c, command.value, index, expected, agree_window);
         }
+        end += agree_pause(c);
     }
     fail_agreement(c, command.value, given, expected, agree_limit);
 }

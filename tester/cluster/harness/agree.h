@@ -57,4 +57,9 @@ bool cluster_wait_commit(struct cluster *c, uint64_t index, int expected,
 bool cluster_offer(struct cluster *c, int server, struct bytes packed,
                    struct raft_start *start);
 
+/* An agreement calls this before it follows an accepted command with another.
+ * It runs the lab's `before_retry`, and returns the time that this has taken,
+ * which does not count against the agreement. */
+sim_ns agree_pause(struct cluster *c);
+
 #endif

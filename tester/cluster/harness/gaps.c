@@ -75,8 +75,10 @@ void gaps_put_unchecked(struct text *to, const struct gaps *gaps)
         [UNCHECKED_HELD_UP] = "the timers of a server that a step held up",
         [UNCHECKED_NO_TIME] = "that the followers catch up by themselves, "
                               "because the time limit is too short",
-        [UNCHECKED_NO_DEMAND] = "that the followers catch up by themselves, "
-                                "because the scenario has no demand",
+        [UNCHECKED_NOT_ELECTED] = "that every server can take over, because "
+                                  "one could not be made the leader",
+        [UNCHECKED_NO_TIME_TO_LEAD] = "that every server can take over, "
+                                      "because the time limit is too short",
     };
 
     const char *separator = "";

@@ -116,6 +116,7 @@ int cluster_agree_among(struct cluster *c, unsigned among)
         if (try_once(c, among, random_value(c), &last)) {
             return last.leader;
         }
+        end += last.start.is_leader ? agree_pause(c) : 0;
     }
     fail(c, among, "a command", &last);
 }

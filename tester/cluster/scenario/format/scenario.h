@@ -306,6 +306,11 @@ struct scenario_step {
     };
 };
 
+static inline bool step_changes_members(const struct scenario_step *step)
+{
+    return step->voters != 0 || step->kind == DO_ADD || step->kind == DO_REMOVE;
+}
+
 /* For how long an "expect" with a time holds. */
 static inline int expect_span_ms(const struct scenario_step *step)
 {
@@ -435,6 +440,13 @@ static inline bool scenario_has_any(const struct scenario *scenario,
         }
     }
     return false;
+}
+
+/* Does a service run above the Rafts? */
+static inline bool scenario_has_clerks(const struct scenario *scenario)
+{
+    return scenario->service || scenario->clerks > 0 ||
+           scenario_has_any(scenario, OF_CLERK);
 }
 
 /* Read a file. False: it is no scenario, and error has one line: name, line and

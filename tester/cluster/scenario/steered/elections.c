@@ -244,14 +244,16 @@ static bool campaign(const struct election *e, unsigned voters, bool hasty)
     return true;
 }
 
-bool elect_server(struct cluster *c, int server, unsigned voters,
-                  enum first_messages first)
+static bool elect(struct cluster *c, int server, unsigned voters,
+                  enum first_messages first, bool must_stand)
 {
     LAB_ASSERT(!is_in(voters, server));
     struct election e = begin(c, server);
     bool won = campaign(&e, voters, true);
     if (!won && is_running(c, server)) {
-        require_election(&e);
+        if (must_stand) {
+            require_election(&e);
+        }
         outwait_loyalty(&e, voters);
         won = campaign(&e, voters, false);
     }
@@ -259,6 +261,17 @@ bool elect_server(struct cluster *c, int server, unsigned voters,
     set_links(c, server, voters, delivered ? FLOW_PASS : FLOW_DROP);
     route(&e, UINT64_MAX, delivered ? voters : 0, 0);
     return won;
+}
+
+bool elect_server(struct cluster *c, int server, unsigned voters,
+                  enum first_messages first)
+{
+    return elect(c, server, voters, first, true);
+}
+
+bool elect_if_willing(struct cluster *c, int server, unsigned voters)
+{
+    return elect(c, server, voters, DELIVERED, false);
 }
 
 /* ---- Candidates ---------------------------------------------------------*/

@@ -2,7 +2,7 @@
  * Layer: tester/cluster/scenario/steered; includes tester/cluster/harness. Call
  * it on fibers of the tester, after take_control().
  *
- * Both functions wait as long as the contract allows for each round, and fail
+ * The functions wait as long as the contract allows for each round, and fail
  * the run if the server starts no election at all (R5). Messages that were held
  * before stay held, whoever sent them. */
 #ifndef TESTER_CLUSTER_SCENARIO_STEERED_ELECTIONS_H
@@ -21,6 +21,9 @@ enum first_messages { DELIVERED, LOST };
  * loses even then. */
 bool elect_server(struct cluster *c, int server, unsigned voters,
                   enum first_messages first);
+
+/* The same with DELIVERED, but a server that starts no election only loses. */
+bool elect_if_willing(struct cluster *c, int server, unsigned voters);
 
 /* Make `server` a candidate in a term that is new and not below that of any
  * other. It asks these voters, whose answers are held; what it asks the servers

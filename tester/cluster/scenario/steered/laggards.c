@@ -91,28 +91,20 @@ static bool may_lag(const struct cluster *c)
         has_applied ? "applied" : "given a command", debt.term);
 }
 
-/* The demand that follows needs its time too. */
-static bool has_time(const struct cluster *c)
+bool laggards_have_time(const struct cluster *c)
 {
     sim_ns needed = 2 * (sim_ns)DEMAND_S * SIM_SECOND;
     return sim_now() + needed < lab_time_limit(c->lab->test, c->lab->run);
 }
 
-static bool has_laggards_to_check(const struct cluster *c)
+bool laggards_count(const struct cluster *c)
 {
-    return has_all_checks(c) && has_one_raft(c) && may_lag(c);
-}
-
-void laggards_leave(const struct cluster *c)
-{
-    if (has_laggards_to_check(c)) {
-        gaps_add_unchecked(&c->lab->verdict->gaps, UNCHECKED_NO_DEMAND);
-    }
+    return has_all_checks(c) && has_one_raft(c);
 }
 
 void laggards_await(struct cluster *c)
 {
-    if (!has_laggards_to_check(c)) {
+    if (!laggards_count(c) || !may_lag(c)) {
         return;
     }
 
@@ -120,7 +112,7 @@ void laggards_await(struct cluster *c)
     sim_ns deadline = sim_now() + limit_ms * SIM_MS;
     struct debt debt = {.leader = -1};
 
-    for (; has_time(c); sleep_ms(LOOK_MS)) {
+    for (; laggards_have_time(c); sleep_ms(LOOK_MS)) {
         int leader = newest_leader(c, present_servers(c));
         uint64_t term =
             leader < 0 ? 0 : oracle_results(c->lab->oracle, leader).state.term;

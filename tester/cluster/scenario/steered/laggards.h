@@ -14,14 +14,16 @@
 unsigned laggards_among(const struct cluster *c, unsigned servers,
                         uint64_t index);
 
-/* Call it when all faults have ended. If the run has all checks, wait until the
+/* Does the run check its followers? It needs all checks, and a single Raft. */
+bool laggards_count(const struct cluster *c);
+
+/* Does the time limit leave room to wait for them, and then for a demand? */
+bool laggards_have_time(const struct cluster *c);
+
+/* Call it when all faults have ended. If laggards count, wait until the
  * running, connected members have what their leader owes them, and fail the run
  * if that takes longer than a "catch_up" allows. If nobody lags, it neither
  * waits nor calls a server. */
 void laggards_await(struct cluster *c);
-
-/* Call it instead if the faults may never end. If a follower lags, a pass then
- * says that this was not checked. */
-void laggards_leave(const struct cluster *c);
 
 #endif

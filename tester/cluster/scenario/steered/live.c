@@ -477,10 +477,7 @@ static void pass_time(struct cluster *c, const struct scenario_step *step)
     } else if (step->kind == DO_SETTLE) {
         settle_all(c);
     } else if (step->kind == DO_DEMAND) {
-        demand_recovery(c);
-        if (c->lab->clients) {
-            history_check_rest(c);
-        }
+        demand_recovery(c, NULL);
     } else if (step->what == EXPECT_COMMIT) {
         expect_commit(c, step->ms);
     } else {

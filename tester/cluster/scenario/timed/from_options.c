@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "tester/cluster/scenario/format/aliases.h"
 #include "tester/cluster/scenario/timed/building.h"
 #include "tester/util/text.h"
 
@@ -105,6 +106,44 @@ static void suit_delay_to_deadlines(struct scenario *scenario)
     }
 }
 
+static bool changes_members(const struct fault_options *options)
+{
+    for (int i = 0; i < options->timed_count; i++) {
+        enum timed_option kind = options->timed[i].kind;
+        if (kind == OPTION_ADD || kind == OPTION_REMOVE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A server that is added by its number starts outside, unless an earlier step
+ * removes that number. A word can only bring a removed server back. */
+static bool choose_first_voters(struct building *b)
+{
+    struct scenario *scenario = b->scenario;
+    uint32_t removed = 0;
+
+    for (size_t i = 0; i < scenario->count; i++) {
+        const struct scenario_step *step = &scenario->steps[i];
+        if (step->kind == DO_REMOVE) {
+            removed |= step->with;
+        }
+        if (step->kind != DO_ADD) {
+            continue;
+        }
+
+        scenario->voters &= ~numbered_in(step->with & ~removed);
+        if (scenario->voters == 0 || (aliases_in(step->with) && !removed)) {
+            snprintf(b->error, SCENARIO_ERROR_BYTES,
+                     "--add: name new servers by number, and leave some as the "
+                     "first voters, as in --servers 4 --add 3@2s");
+            return false;
+        }
+    }
+    return true;
+}
+
 static void add_load(struct building *b, int clerks)
 {
     struct scenario_step step = {DO_LOAD, .ms = b->load.pause_ms,
@@ -129,6 +168,9 @@ bool scenario_from_options(const struct fault_options *options,
     LAB_ASSERT(servers > 0 && servers <= SCENARIO_SERVERS_MAX);
     LAB_ASSERT(options->timed_count <= FAULT_OPTIONS_MAX);
 
+    if (lab == FOR_RAFT && changes_members(options)) {
+        lab = FOR_FULLRAFT;
+    }
     if (lab == FOR_FULLRAFT && servers > SCENARIO_MEMBERS_MAX) {
         snprintf(error, SCENARIO_ERROR_BYTES,
                  "--servers '%d': the lab fullraft has at most %d; name fewer",
@@ -162,7 +204,7 @@ bool scenario_from_options(const struct fault_options *options,
     }
     if (!read_duration(&b, options) ||
         !read_snapshots(&b, options->snapshots) ||
-        !building_read_all_timed(&b, options) ||
+        !building_read_all_timed(&b, options) || !choose_first_voters(&b) ||
         !read_unreachable(&b, options->unreachable)) {
         scenario_release(scenario);
         return false;

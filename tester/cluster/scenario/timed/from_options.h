@@ -6,7 +6,13 @@
 
 #include "tester/cluster/scenario/format/scenario.h"
 
-enum { FAULT_OPTIONS_MAX = 50, FAULT_RUN_S_MAX = 300 };
+enum {
+    FAULT_OPTIONS_MAX = 50,
+    FAULT_RUN_S_MAX = 300,
+    /* Of all servers together. Each call to a paused server leaves threads
+     * waiting, and a run may have only so many. */
+    FAULT_PAUSED_S_MAX = 150,
+};
 
 /* The options whose value may end in @WHEN. */
 enum timed_option {
@@ -19,6 +25,8 @@ enum timed_option {
     OPTION_SLOW,
     OPTION_SLOW_DISK,
     OPTION_SLOW_APPLY,
+    OPTION_ADD,
+    OPTION_REMOVE,
     OPTION_EXPECT,
     OPTION_LOAD,
     TIMED_OPTIONS

@@ -4,7 +4,7 @@
 #ifndef TESTER_CLUSTER_SCENARIO_TIMED_STEADY_H
 #define TESTER_CLUSTER_SCENARIO_TIMED_STEADY_H
 
-#include "tester/cluster/harness/test_thread.h"
+#include "tester/cluster/harness/clients/workload.h"
 #include "tester/cluster/scenario/format/scenario.h"
 
 /* Start a "load" on threads of its own, at most once. Every server that claims
@@ -17,8 +17,10 @@ void steady_begin(struct cluster *c, const struct scenario_step *step,
 /* Begin no further command or call. Those that are open are not awaited. */
 void steady_stop(void);
 
-/* Stop the load if there is one, call demand_recovery(), and check the history
- * of the clerks. */
+/* Stop the load if there is one, and call demand_recovery(). */
 void steady_demand(struct cluster *c);
+
+/* The clerks of the load, which live as long as the run; NULL: it has none. */
+const struct kv_workload *steady_workload(void);
 
 #endif

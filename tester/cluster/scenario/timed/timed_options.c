@@ -16,9 +16,6 @@ enum {
     COMMANDS_MOST = 2000,
     /* So many commands are offered while one commit is expected. */
     COMMANDS_PER_COMMIT = 4,
-    /* Each call to a paused server leaves threads waiting, and a run may have
-     * only so many. */
-    PAUSED_S_MOST = 150,
 };
 
 static void add_for_each(struct building *b, uint32_t servers,
@@ -204,12 +201,12 @@ static bool read_pause(struct building *b, char *text,
 
     int64_t servers = (int64_t)(b->scenario->count - before);
     b->paused_ms += servers * (b->when.last_ms - b->when.first_ms);
-    return b->paused_ms <= 1000 * PAUSED_S_MOST ||
+    return b->paused_ms <= 1000 * FAULT_PAUSED_S_MAX ||
            building_refuse(
                b,
                "the pauses of all servers add up to at most %ds; shorten "
                "them, or use --partition",
-               PAUSED_S_MOST);
+               FAULT_PAUSED_S_MAX);
 }
 
 static bool read_slow(struct building *b, char *text, struct scenario_step step)
@@ -221,6 +218,25 @@ static bool read_slow(struct building *b, char *text, struct scenario_step step)
     }
     return building_read_time(b, time, SCENARIO_SLOW_MS_MAX, &step.ms) &&
            read_each(b, text, step);
+}
+
+static bool read_change(struct building *b, char *text,
+                        struct scenario_step step)
+{
+    if (b->scenario->service) {
+        return building_refuse(b, "below a service the members never change; "
+                                  "use --lab fullraft");
+    }
+    if (b->when.has_end || b->when.first_ms == 0) {
+        return building_refuse(b, "a change has one time, after the first "
+                                  "election, such as @2s");
+    }
+    if (!read_who(b, text, &step.with)) {
+        return false;
+    }
+
+    building_add_fault(b, step);
+    return true;
 }
 
 static bool read_load(struct building *b, char *text, struct scenario_step step)
@@ -397,6 +413,8 @@ static const struct {
     [OPTION_SLOW] = {"--slow", read_slow, DO_SLOW, SLOW_NETWORK},
     [OPTION_SLOW_DISK] = {"--slow-disk", read_slow, DO_SLOW, SLOW_DISK},
     [OPTION_SLOW_APPLY] = {"--slow-apply", read_slow, DO_SLOW, SLOW_SERVICE},
+    [OPTION_ADD] = {"--add", read_change, .kind = DO_ADD},
+    [OPTION_REMOVE] = {"--remove", read_change, .kind = DO_REMOVE},
     [OPTION_EXPECT] = {"--expect", read_expect, .kind = DO_EXPECT},
     [OPTION_LOAD] = {"--load", read_load, .kind = DO_LOAD},
 };

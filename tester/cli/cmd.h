@@ -162,6 +162,18 @@ void command_print_help(const struct command *command);
 /* List the few commands that a newcomer needs. */
 void command_print_first(FILE *to);
 
+/* ---- told_faults.c, for "run" and "hunt" ----------------------------------*/
+
+/* The first of fault_options on the command line; NULL: there is none. */
+const char *fault_option_given(void);
+
+/* Write the scenario of these options to `path`, or keep it if that is NULL.
+ * Then call `play` with options that name the file, and return its status. */
+int faults_play(const struct options *options, const char *path,
+                int (*play)(const struct options *options));
+
+/* ---- Other commands ------------------------------------------------------*/
+
 /* The command "run" continues as "test". */
 int cmd_test(const struct options *options);
 

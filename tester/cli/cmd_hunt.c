@@ -6,12 +6,17 @@
 
 static int cmd_hunt(const struct options *options)
 {
-    if (options->seeds_given && options->search.seconds > 0) {
+    const char *fault = fault_option_given();
+    if (fault && options->name_count > 0) {
+        complain("%s is for a hunt without a file; leave out either %s or %s",
+                 fault, fault, options->names[0]);
+    } else if (options->seeds_given && options->search.seconds > 0) {
         complain("hunt takes either --seconds or --seeds");
     } else if (options->seed > INT64_MAX) {
         complain("--seed: hunt counts up from it, so it must be below 2^63");
     } else {
-        return hunt_main(options);
+        return fault ? faults_play(options, NULL, hunt_main)
+                     : hunt_main(options);
     }
     return STATUS_USAGE;
 }
@@ -56,12 +61,15 @@ static const struct option_row option_rows[] = OPT_LIST(
     OPT_OUTPUT_FOLDER("DIR",
                       "a new or empty folder for the results (default hunt-1, "
                       "hunt-2, ...)"),
-    OPT_ALSO(state_option), OPT_ALSO(own_tests_option), OPT_ALSO(jobs_option));
+    OPT_ALSO(state_option), OPT_ALSO(own_tests_option), OPT_ALSO(jobs_option),
+    OPT_ALSO(fault_options));
 
 const struct command command_hunt = {
     .summary = "look for bugs in a Raft or a protocol, and explain each",
     .usage = "hunt --impl PATH [OPTIONS]\n"
-             "hunt --lab LAB [--course DIR] [--impl PATH] [OPTIONS]",
+             "hunt --lab LAB [--course DIR] [--impl PATH] [OPTIONS]\n"
+             "hunt STORY.json [--impl PATH] [OPTIONS]\n"
+             "hunt --partition WHO@WHEN --drop RATE ... [OPTIONS]",
     .about =
         "Spends its time on the directed tests, the search, the swarm, "
         "episodes and churn (docs/hunt.md). It reports wrong "
@@ -73,6 +81,10 @@ const struct command command_hunt = {
         "lab's tests at many seeds instead, and every broken rule is a "
         "finding. By default it then works for about a minute of CPU time, "
         "or stops early with a finding.\n\n"
+        "Given a timed scenario, or the fault options that 'raftlab help run' "
+        "explains, it plays that story as told, and ten drawn variations for "
+        "each seed (docs/scenarios.md). Whatever fails 'run' is a finding. It "
+        "works for as long as in a lab.\n\n"
         "The exit status is 1 if there is a new finding, or if no run has "
         "reached one of the lab's goals. Otherwise it is "
         "0, or 3 if no run passed.",

@@ -34,6 +34,11 @@ static void print_heading(struct suite *suite)
     }
 }
 
+static bool plays_scenario(const struct options *options)
+{
+    return options->timeline || options->lists_steps;
+}
+
 /* The heading of the table comes after a log or a timeline. */
 static bool is_heading_late(const struct suite *suite)
 {
@@ -224,6 +229,21 @@ static bool is_passed_incident(const struct suite *suite)
            !results_find(&suite->results, outcome_is_unsafe, &test);
 }
 
+/* The faults of a report are seldom all that its bug needs. */
+static void print_hunt(const struct suite *suite)
+{
+    const struct results *results = &suite->results;
+    const struct lab_test *test = results->tests[0].test;
+    if (plays_scenario(suite->options) && results->passed > 0 &&
+        results->failed == 0 && test->scenario->form == SCENARIO_TIMED) {
+        struct options options = *suite->options;
+        options.settings = (struct run_settings){};
+        fputs("Next, to search around this story: ", stdout);
+        print_command(&options, "hunt", test->name, NULL, stdout);
+        putchar('\n');
+    }
+}
+
 static void all_ended(struct suite *suite)
 {
     if (is_passed_incident(suite) && !suite->options->brief) {
@@ -238,14 +258,10 @@ static void all_ended(struct suite *suite)
     print_where_output_is(suite);
     print_revealed(suite);
     repeat_headline(suite);
+    print_hunt(suite);
 }
 
 /* ---- With --brief -------------------------------------------------------*/
-
-static bool plays_scenario(const struct options *options)
-{
-    return options->timeline || options->lists_steps;
-}
 
 static void brief_test_ended(struct suite *suite, const struct tally *result)
 {
@@ -274,6 +290,7 @@ static void brief_all_ended(struct suite *suite)
     if (!plays_scenario(suite->options) || !suite_first_failed(suite)) {
         print_where_output_is(suite);
     }
+    print_hunt(suite);
 }
 
 /* Without --brief, the passing runs of ordinary tests are not checked. */

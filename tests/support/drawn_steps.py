@@ -2,6 +2,7 @@
 """Adds drawn steps to timed scenarios, and checks a law about them.
 
 Usage: drawn_steps.py PROGRAM fair FIRST COUNT LAB[:PLUG-IN]...    a correct solution gets no failure or warning
+       drawn_steps.py PROGRAM hunted FIRST COUNT LAB[:PLUG-IN]...  nor a finding in ten variations of such a scenario
        drawn_steps.py PROGRAM clicked FIRST COUNT LAB[:PLUG-IN]... nor in steps without times, as the playground's
        drawn_steps.py PROGRAM needed FIRST COUNT PLUG-IN           shrink leaves only steps that are needed
 
@@ -9,8 +10,11 @@ The plug-in of "needed" votes without comparing logs. Cases are numbered from FI
 """
 import json
 import random
+import re
 import subprocess
 import sys
+import tempfile
+from collections import Counter
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -21,7 +25,7 @@ MS = 10**6
 POINTS = ["before save", "after save", "before send", "after send", "before reply", "after reply"]
 SHRINK_SEEDS = 20
 FAIR_SEEDS = 4
-passes = []
+counts = Counter()
 
 
 def run(*words):
@@ -43,8 +47,11 @@ def draw_step(draw, lab, servers, number):
     who, other = (draw.choice(["leader", "leader", "follower", "follower2", *range(servers)]) for _ in range(2))
     steps = [{"do": "crash_at", "server": who, "point": draw.choice(POINTS), "nth": draw.choice([1, 2, 7])},
              {"do": "crash", "server": who}, {"do": "restart", "server": who}]
+    if not lab.startswith("kv"):
+        steps += [{"do": "snapshot", "server": who}] * 2
     if lab == "fullraft":
         gone = draw.randrange(servers)
+        steps += [{"do": "add", "servers": [gone]}, {"do": "remove", "servers": [who, *([gone] * (who != gone and draw.random() < 0.3))]}] * 2
         steps += [{"do": "transfer", "to": draw.choice(["follower", other])}, {"do": "read_index", "server": who},
                   {"do": "change", "server": "leader", "command": f"c{number}", "learners": draw.choice([[], [gone]]),
                    "voters": [server for server in range(servers) if server != gone]}] * 2
@@ -63,12 +70,11 @@ def is_blameless(file, impl, *options):
         return False, result.stderr + result.stdout
 
     runs = json.loads(Path("report.json").read_text())["tests"][0]["runs"]
-    passes.extend(one for one in runs if one["verdict"] == "pass")
+    counts.update(runs=len(runs), passed=sum(one["verdict"] == "pass" for one in runs))
     return not any("notes" in one for one in runs), result.stdout
 
 
-def is_fair(draw, solution):
-    lab, _, impl = solution.partition(":")
+def draw_story(draw, lab):
     options = ["--lab", lab, *draw_options(draw, lab), *draw.choice([[], ["--unreachable", "hang"]])]
     scenario = saved(*options, *(draw.choice([[], ["--clerks", draw.choice([1, 8])]]) if lab.startswith("kv") else []))
     servers = scenario["servers"]
@@ -78,7 +84,25 @@ def is_fair(draw, solution):
         steps = [step for step in steps if step["do"] != "demand"]
     if not lab.startswith("kv") and draw.random() < (0.5 if lab == "fullraft" else 0.1):
         scenario["voters"] = sorted(draw.sample(range(servers), draw.randint(2, servers)))
-    return is_blameless(write(scenario, steps), impl, "--policy", "mixed")
+    return write(scenario, steps)
+
+
+def is_fair(draw, solution):
+    lab, _, impl = solution.partition(":")
+    return is_blameless(draw_story(draw, lab), impl, "--policy", "mixed")
+
+
+def is_fair_when_hunted(draw, solution):
+    lab, _, impl = solution.partition(":")
+    with tempfile.TemporaryDirectory() as folder:
+        result = run("hunt", draw_story(draw, lab), "--seed", draw.randrange(10**6), "--seeds", 1, "--shrink-seconds", 0,
+                     "-o", folder, *(["--impl", impl] if impl else []))
+    if result.returncode not in (0, 3):
+        return False, result.stderr + result.stdout
+
+    runs, passed = map(int, re.search(r"in (\d+) runs?, of which (\d+) passed", result.stdout).groups())
+    counts.update(runs=runs, passed=passed)
+    return True, result.stdout
 
 
 def draw_click(draw, lab, servers, number):
@@ -141,7 +165,7 @@ def has_only_needed_steps(draw, impl):
     return fails("shrunk.json", impl), said
 
 
-LAWS = {"fair": is_fair, "clicked": is_fair_when_clicked, "needed": has_only_needed_steps}
+LAWS = {"fair": is_fair, "hunted": is_fair_when_hunted, "clicked": is_fair_when_clicked, "needed": has_only_needed_steps}
 results = []
 for place, solution in enumerate(SOLUTIONS):
     for number in range(int(FIRST), int(FIRST) + int(COUNT)):
@@ -150,7 +174,7 @@ for place, solution in enumerate(SOLUTIONS):
         if not holds:
             print(solution, Path("drawn.json").read_text(), detail, sep="\n", flush=True)
 if LAW != "needed":
-    print(f"{len(passes)} of {FAIR_SEEDS * len(results)} runs were applicable")
-    assert passes, "nothing was tested"
+    print(f"{counts['passed']} of {counts['runs']} runs were applicable")
+    assert counts["passed"], "nothing was tested"
 print(f"{sum(results)} passed, {results.count(False)} failed")
 sys.exit(not all(results))

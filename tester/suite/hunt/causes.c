@@ -39,15 +39,16 @@ bool is_finding(const struct hunt *hunt, const struct lab_test *test,
                 const struct verdict *verdict)
 {
     const struct rule *rule = rule_of(verdict->kind, verdict->rule);
+    bool counts_all = hunt->lab || hunt->story;
     switch (verdict->kind) {
     case VERDICT_FAIL:
         /* Progress in a partial partition needs check-quorum and pre-vote. */
-        return hunt->lab || rule_is(rule, SAFETY) ||
+        return counts_all || rule_is(rule, SAFETY) ||
                rule_is(rule, BINDS_LIBRARIES) ||
                (rule_is(rule, PATIENT) && (strcmp(test->part, "partial") != 0 ||
                                            !has_partial_partition(verdict)));
     case VERDICT_TIMEOUT: /* without a rule, the Raft may just be slow */
-        return hunt->lab || verdict->rule[0] != '\0';
+        return counts_all || verdict->rule[0] != '\0';
     case VERDICT_INTERNAL: /* whoever hunts in a lab also owns its tests */
         return hunt->lab && verdict_blames_test(verdict);
     case VERDICT_MISUSE:
@@ -131,7 +132,7 @@ static const char *feature_of(const struct hunt *hunt,
                               const struct lab_test *test,
                               const struct failure_key *key)
 {
-    return feature_among(hunt, key->kind != VERDICT_FAIL ? 0
+    return feature_among(hunt, key->kind != VERDICT_FAIL || hunt->story ? 0
                                : strcmp(test->part, "transfer") == 0
                                    ? USES_TRANSFERS
                                : strcmp(test->part, "reads") == 0 ? USES_READS
@@ -234,7 +235,13 @@ void causes_add(struct hunt *hunt, const struct hunted *hunted, uint64_t seed,
     if (hunt->lab && !hunted->test->scenario) {
         add_example(cause, hunt_job(hunt, hunted, seed), verdict);
     }
-    if (is_new || is_better_example(hunted, seed, verdict, cause)) {
+
+    /* The fewer edits a variation has, the more its report says. */
+    int distance = around_distance(hunt, hunted, seed);
+    if (is_new || distance < cause->distance ||
+        (distance == cause->distance &&
+         is_better_example(hunted, seed, verdict, cause))) {
+        cause->distance = distance;
         cause->hunted = hunted;
         cause->seed = seed;
         cause->key = key;
@@ -278,6 +285,7 @@ void causes_join(struct hunt *hunt, struct cause *earlier, size_t number)
     }
     free(cause->groups);
     free(cause->verdict);
+    free(cause->origin);
     free(cause->text);
     free(cause->steps);
     free(cause->path);

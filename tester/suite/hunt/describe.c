@@ -275,7 +275,8 @@ static bool describe(struct description *t, double seconds)
     bool is_interrupted = *t->hunt->interrupted && !is_out_of_time(t->hunt);
     if (is_interrupted || !story_is_possible(cause->key.kind)) {
         print_failure_of(t, &none);
-        fprintf(t->to, "  no scenario or picture, because %s\n",
+        fprintf(t->to, "  no %sscenario or picture, because %s\n",
+                t->hunt->story ? "shorter " : "",
                 is_interrupted ? "the hunt was interrupted"
                 : cause->key.kind == VERDICT_INTERNAL
                     ? "the test is at fault"
@@ -334,6 +335,7 @@ bool causes_describe(struct hunt *hunt)
     }
     for (size_t i = 0; i < hunt->cause_count;) {
         struct cause *cause = &hunt->causes[i];
+        ok &= around_adopt(hunt, cause);
         struct description t = {
             .hunt = hunt,
             .cause = cause,

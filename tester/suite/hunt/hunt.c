@@ -32,8 +32,8 @@ enum {
     STATES_MOST = OPTIONS_STATES_MAX / 10,
 };
 
-/* A hunt in a lab counts scheduling steps, so that it makes the same runs on
- * every machine. LAB_WORK takes about a minute of CPU time. */
+/* A hunt in a lab or around a story counts scheduling steps, so that it makes
+ * the same runs on every machine. LAB_WORK takes about a minute of CPU time. */
 enum {
     LAB_WORK = 80000000,
     RUN_WORK = 1000,  /* starting a run costs about as much as so many steps */
@@ -69,8 +69,8 @@ static bool choose_tests(struct hunt *hunt)
     }
     size_t count = of_lab.count;
     const struct lab_test *const *all =
-        hunt->lab ? of_lab.tests : lab_tests(&count);
-    hunt->test_room = count + HUNT_SEARCHES + hunt->baseline.count;
+        hunt->lab || hunt->story ? of_lab.tests : lab_tests(&count);
+    hunt->test_room = count + HUNT_SCENARIOS + hunt->baseline.count;
     hunt->tests = lab_xcalloc(hunt->test_room, sizeof(*hunt->tests));
     for (size_t i = 0; i < count; i++) {
         if (hunt->lab || suits_a_library(all[i])) {
@@ -87,6 +87,10 @@ static bool choose_tests(struct hunt *hunt)
 
 static bool has_what_tests_need(const struct hunt *hunt)
 {
+    if (hunt->story) {
+        return implementation_has(&hunt->impl, hunt->story);
+    }
+
     /* With a mere Raft, the lab's tests would pass on the reference. */
     bool has = hunt->lab ? !hunt->options.impl || hunt->impl.service
                          : hunt->impl.roles & ROLE_RAFT;
@@ -191,6 +195,9 @@ static bool run_done(const struct runner_job *job,
         hunted->known_failures++;
     } else if (verdict->kind == VERDICT_PASS) {
         hunted->passed++;
+        for (int why = 0; why < UNCHECKED_KINDS; why++) {
+            hunt->unchecked[why] += verdict->gaps.unchecked >> why & 1;
+        }
         for (uint32_t i = 0; i < verdict->noted.count; i++) {
             if (strcmp(verdict->noted.at[i].rule, "partly tested") == 0) {
                 keep_first_line(&hunted->partly, verdict->noted.at[i].what);
@@ -274,36 +281,52 @@ static bool run_tests(struct hunt *hunt, size_t first, enum hunted_kind kind,
 
 static bool is_for_this_hunt(const struct hunt *hunt, struct lab_test test)
 {
-    return hunt->lab ? role_is_own(test.service) : !test.service;
+    return hunt->lab ? role_is_own(test.service)
+                     : test.service == (hunt->story ? hunt->story->service : 0);
+}
+
+const struct lab_test *hunt_write_scenario(const struct hunt *hunt,
+                                           const char *name, const char *text)
+{
+    char error[SCENARIO_ERROR_BYTES];
+    struct scenario scenario;
+    if (!file_write(hunt->folder, name, bytes_of_text(text))) {
+        return NULL;
+    }
+
+    OWNED char *path = text_of("%s/%s", hunt->folder, name);
+    if (!scenario_read(path, &scenario, error) ||
+        !lab_scenario_bind(&scenario, path, error)) {
+        complain("%s", error);
+        return NULL;
+    }
+    if (!is_for_this_hunt(hunt, scenario_as_test(path, path, &scenario))) {
+        complain("%s is for another lab than %s; remove this scenario from the "
+                 "known findings",
+                 path,
+                 hunt->lab     ? hunt->lab
+                 : hunt->story ? "the story"
+                               : "raft");
+        scenario_release(&scenario);
+        return NULL;
+    }
+
+    scenario.checks_all = hunt->story != NULL; /* as "run" would play it */
+    return scenario_test(path, path, &scenario);
 }
 
 struct hunted *hunt_add_scenario(struct hunt *hunt, enum hunted_kind kind,
                                  const char *name, const char *text)
 {
-    char error[SCENARIO_ERROR_BYTES];
-    struct scenario scenario;
-    struct hunted *hunted = NULL;
     LAB_ASSERT(kind == HUNTED_FOUND || kind == HUNTED_KNOWN);
-    if (!file_write(hunt->folder, name, bytes_of_text(text))) {
+    const struct lab_test *test = hunt_write_scenario(hunt, name, text);
+    if (!test) {
         return NULL;
     }
-    OWNED char *path = text_of("%s/%s", hunt->folder, name);
-    if (!scenario_read(path, &scenario, error) ||
-        !lab_scenario_bind(&scenario, path, error)) {
-        complain("%s", error);
-    } else if (!is_for_this_hunt(hunt,
-                                 scenario_as_test(path, path, &scenario))) {
-        complain("%s is for another lab than %s; remove this scenario from the "
-                 "known findings",
-                 path, hunt->lab ? hunt->lab : "raft");
-        scenario_release(&scenario);
-    } else {
-        LAB_ASSERT(hunt->test_count < hunt->test_room);
-        hunted = &hunt->tests[hunt->test_count++];
-        hunted->test = scenario_test(path, path, &scenario);
-        hunted->kind = kind;
-    }
-    return hunted;
+
+    LAB_ASSERT(hunt->test_count < hunt->test_room);
+    hunt->tests[hunt->test_count] = (struct hunted){.test = test, .kind = kind};
+    return &hunt->tests[hunt->test_count++];
 }
 
 /* ---- Searches -----------------------------------------------------------*/
@@ -353,7 +376,7 @@ static void describe_search(struct hunt *hunt, const struct searching *search)
 
 static bool run_search(struct hunt *hunt, bool members)
 {
-    static struct searching searches[HUNT_SEARCHES];
+    static struct searching searches[HUNT_SCENARIOS];
     struct searching *search = &searches[members];
     struct options options = hunt->options;
     struct look look = look_now(&options);
@@ -412,7 +435,7 @@ static bool has_work_left(const struct hunt *hunt)
 {
     uint64_t enough = hunt->cause_count > 0 ? LAB_WORK / 10 : LAB_WORK;
     for (size_t i = 0; i < hunt->cause_count; i++) {
-        if (hunt->causes[i].example_count < CAUSE_EXAMPLES) {
+        if (hunt->lab && hunt->causes[i].example_count < CAUSE_EXAMPLES) {
             enough = LAB_WORK / 2;
         }
     }
@@ -430,8 +453,8 @@ static bool run_all(struct hunt *hunt)
     hunt->deadline_s = began_s + all_s * directed_share;
     bool ok = run_tests(hunt, 0, HUNTED_DIRECTED, options->seed, 1);
     hunt->deadline_s = began_s + all_s;
-    ok = ok &&
-         (hunt->lab || (run_search(hunt, false) && run_search(hunt, true)));
+    ok = ok && (hunt->lab || hunt->story ||
+                (run_search(hunt, false) && run_search(hunt, true)));
     while (resume < hunt->test_count &&
            (hunt->tests[resume].kind == HUNTED_RANDOM ||
             hunt->tests[resume].runs > 0)) {
@@ -441,7 +464,8 @@ static bool run_all(struct hunt *hunt)
                             has_tests_left(hunt) && has_work_left(hunt);
          done += ROUND_SEEDS) {
         uint64_t seeds = most - done < ROUND_SEEDS ? most - done : ROUND_SEEDS;
-        ok = run_tests(hunt, 0, HUNTED_RANDOM, options->seed + done, seeds) &&
+        ok = (!hunt->story || around_run(hunt, done, seeds)) &&
+             run_tests(hunt, 0, HUNTED_RANDOM, options->seed + done, seeds) &&
              run_tests(hunt, done == 0 ? resume : 0, HUNTED_DIRECTED,
                        options->seed + done / ROUND_SEEDS, 1);
     }
@@ -484,6 +508,18 @@ static bool open_outputs(struct hunt *hunt)
     return hunt->folder != NULL;
 }
 
+static void announce(const struct hunt *hunt)
+{
+    if (hunt->story) {
+        puts("hunting with the story and variations of it");
+    } else {
+        printf("hunting with %zu test%s%s\n", hunt->test_count,
+               hunt->test_count == 1 ? "" : "s",
+               hunt->lab ? "" : " and the search");
+    }
+    fflush(stdout);
+}
+
 int hunt_main(const struct options *options)
 {
     static struct hunt hunt; /* what it owns lasts until the program ends */
@@ -491,39 +527,45 @@ int hunt_main(const struct options *options)
     const char *lab = options->grade.lab;
     hunt.options = *options;
     hunt.lab = lab && !lab_built_in(lab) ? lab : NULL;
-    /* That limit on messages suits a Raft. */
-    hunt.options.settings.small_storms = !hunt.lab;
+    if (!hunt.lab && options->name_count > 0 && !around_read(&hunt)) {
+        return STATUS_USAGE;
+    }
+
+    /* That limit on messages suits a Raft, but "run" does not have it. */
+    hunt.options.settings.small_storms = !hunt.lab && !hunt.story;
     hunt.options.settings.by_kind = hunt.lab && !options->hunt.no_by_kind;
     if (options->hunt.shrink_s < 0) {
         hunt.options.hunt.shrink_s = hunt.lab ? LAB_SHRINK_S : SHRINK_S;
     }
-    if (!hunt.lab && !options->impl) {
+    if (!hunt.lab && !hunt.story && !options->impl) {
         complain("hunt needs a Raft, as in: raftlab hunt --impl lib.so "
                  "(docs/hosting.md), or --lab with a lab on labapi/");
         return STATUS_USAGE;
     }
     if (!options->seeds_given && options->search.seconds == 0) {
-        hunt.counts_work = hunt.lab != NULL;
-        hunt.options.search.seconds = hunt.lab ? LAB_S_MOST : DEFAULT_S;
+        hunt.counts_work = hunt.lab || hunt.story;
+        hunt.options.search.seconds = hunt.counts_work ? LAB_S_MOST : DEFAULT_S;
     }
     if (!read_known(&hunt) || !choose_tests(&hunt)) {
         return STATUS_USAGE;
     }
     coverage_begin(&hunt);
     hunt.interrupted = interrupt_watch();
-    if (!implementation_open(options, &hunt.impl)) {
+    if (options->opened) {
+        hunt.impl = *options->opened;
+    } else if (!implementation_open(options, &hunt.impl)) {
         return *hunt.interrupted ? STATUS_INTERRUPTED : STATUS_USAGE;
     }
-    if (has_what_tests_need(&hunt) && open_outputs(&hunt)) {
-        printf("hunting with %zu test%s%s\n", hunt.test_count,
-               hunt.test_count == 1 ? "" : "s",
-               hunt.lab ? "" : " and the search");
-        fflush(stdout);
+    if (has_what_tests_need(&hunt) && open_outputs(&hunt) &&
+        (!hunt.story || around_begin(&hunt))) {
+        announce(&hunt);
         /* What was found before the machine failed is still reported. */
         bool ran = run_all(&hunt) && known_replay(&hunt);
         status = hunt_report(&hunt);
         status = ran ? status : STATUS_USAGE;
     }
-    implementation_close(&hunt.impl);
+    if (!options->opened) {
+        implementation_close(&hunt.impl);
+    }
     return status;
 }

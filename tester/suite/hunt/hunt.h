@@ -5,7 +5,8 @@
  * hunt.c makes the runs, and known.c compares their failures with those of
  * earlier hunts. causes.c groups the new ones, and describe.c shrinks one of
  * each group. report.c writes the results. untested.c says what the hunt cannot
- * vouch for, and coverage.c which rules and goals have come up. */
+ * vouch for, and coverage.c which rules and goals have come up. If the hunt has
+ * a story, around.c supplies its runs. */
 #ifndef TESTER_SUITE_HUNT_HUNT_H
 #define TESTER_SUITE_HUNT_HUNT_H
 
@@ -22,7 +23,7 @@ struct hunted {
     enum hunted_kind {
         HUNTED_DIRECTED,
         HUNTED_RANDOM, /* each seed is a different schedule of faults */
-        HUNTED_FOUND,  /* the scenario that a search has found */
+        HUNTED_FOUND,  /* what a search has found, a story, or its variations */
         HUNTED_KNOWN,  /* the scenario of the baseline's finding `known` */
     } kind;
     size_t known;
@@ -56,15 +57,17 @@ struct cause {
     uint64_t seed;
     struct verdict *verdict;
     struct failure_key key;
+    int distance; /* of that run from the story: around_distance() */
     /* In a lab, the cheapest runs of its tests, and room to sort in one more.
      */
     struct failing examples[CAUSE_EXAMPLES + 1];
     size_t example_count;
     /* From causes_describe(): */
-    char *text;  /* the description, in lines */
-    char *steps; /* the shrunk scenario in sentences; or NULL */
-    char *path;  /* the file of that scenario or the test's own; or NULL */
-    char *next;  /* the command that explains that run */
+    char *origin; /* how that run differs from the story; or NULL */
+    char *text;   /* the description, in lines */
+    char *steps;  /* the shrunk scenario in sentences; or NULL */
+    char *path;   /* the file of that scenario or the test's own; or NULL */
+    char *next;   /* the command that explains that run */
     const struct mistake_kind *mistake; /* in that run; or NULL */
 };
 
@@ -75,11 +78,15 @@ struct covered {
     uint64_t runs;
 };
 
-enum { HUNT_SEARCHES = 2 };
+/* Either those of two searches, or a story and its variations. */
+enum { HUNT_SCENARIOS = 2 };
 
 struct hunt {
     struct options options;
-    const char *lab; /* on labapi/; NULL: the hunt is in a Raft */
+    const char *lab;              /* on labapi/; NULL: the hunt is in a Raft */
+    const struct lab_test *story; /* a timed scenario to vary; or NULL */
+    struct hunted *told, *varied; /* its two tests */
+    uint64_t unchecked[UNCHECKED_KINDS]; /* passes that lacked each check */
     struct implementation impl;
     char *folder;
     struct new_file junit;
@@ -107,8 +114,12 @@ struct hunt {
 /* Execute the command, from its options to the exit status. */
 int hunt_main(const struct options *options);
 
-/* Write a scenario into the folder under this name, and append it to the tests.
- * NULL: one line says why that has failed. */
+/* Write a scenario into the folder under this name, and make a test of it that
+ * lasts until the program ends. NULL: one line says why that has failed. */
+const struct lab_test *hunt_write_scenario(const struct hunt *hunt,
+                                           const char *name, const char *text);
+
+/* The same, and append it to the tests. */
 struct hunted *hunt_add_scenario(struct hunt *hunt, enum hunted_kind kind,
                                  const char *name, const char *text);
 
@@ -121,6 +132,27 @@ struct runner_job hunt_job(const struct hunt *hunt, const struct hunted *hunted,
 /* Run these jobs, unless the time is up, and count their verdicts. */
 [[nodiscard]] bool hunt_run(struct hunt *hunt, const struct runner_job *jobs,
                             size_t count);
+
+/* ---- around.c -----------------------------------------------------------*/
+
+/* Read the story that the options name, and then, once the folder exists, add
+ * its two tests. */
+[[nodiscard]] bool around_read(struct hunt *hunt);
+[[nodiscard]] bool around_begin(struct hunt *hunt);
+
+/* After `done` seeds, play the story with so many more, and ten variations for
+ * each. */
+[[nodiscard]] bool around_run(struct hunt *hunt, uint64_t done, uint64_t seeds);
+
+/* The edits by which a run differs from the story; 0 if it is no variation. */
+int around_distance(const struct hunt *hunt, const struct hunted *hunted,
+                    uint64_t seed);
+
+/* Set the cause's origin. If its run is of a variation, write that into the
+ * folder, and make it the cause's test. */
+[[nodiscard]] bool around_adopt(struct hunt *hunt, struct cause *cause);
+
+void around_print_untested(const struct hunt *hunt, FILE *to);
 
 /* ---- known.c ------------------------------------------------------------*/
 
@@ -141,7 +173,8 @@ size_t known_settle(struct hunt *hunt, FILE *to);
 
 /* ---- causes.c -----------------------------------------------------------*/
 
-/* Does this failure count? A Raft library need not keep the labs' limits. */
+/* Does this failure count? A Raft library need not keep the labs' limits, but
+ * whatever fails a story counts. */
 bool is_finding(const struct hunt *hunt, const struct lab_test *test,
                 const struct verdict *verdict);
 struct signature signature_of(const struct verdict *verdict);

@@ -346,6 +346,7 @@ static bool add_scenario(struct hunt *hunt, const char *path,
         complain("%s", error);
         return false;
     }
+    scenario.checks_all = hunt->story != NULL;
     struct lab_test test = scenario_as_test(path, path, &scenario);
     struct hunted hunted = {.test = &test, .kind = HUNTED_KNOWN};
     struct options options = hunt_options(hunt, &hunted, seed_of(&scenario));

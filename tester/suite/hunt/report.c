@@ -43,10 +43,14 @@ static void print_cause(const struct hunt *hunt, size_t number, FILE *to)
     const struct cause *cause = &hunt->causes[number];
     const char *own_rule = cause_rule(cause)->code;
     OWNED char *title = headline_of(cause);
-    fprintf(to,
-            "finding %zu: %s\n%s  %sfailing tests, with --policy mixed%s:\n",
-            number + 1, title, cause->text,
+    fprintf(to, "finding %zu: %s\n", number + 1, title);
+    if (cause->origin) {
+        fprintf(to, "  %s\n", cause->origin);
+    }
+
+    fprintf(to, "%s  %sfailing %s%s:\n", cause->text,
             hunt->options.hunt.known_count > 0 ? "newly " : "",
+            hunt->story ? "scenarios" : "tests, with --policy mixed",
             hunt->options.settings.by_kind ? " --by-kind" : "");
     for (size_t i = 0; i < cause->group_count && i < TESTS_NAMED; i++) {
         const struct run_group *group = &cause->groups[i];

@@ -162,6 +162,11 @@ static void print_design(const struct hunt *hunt, FILE *to)
 void untested_print(const struct hunt *hunt, bool names_all, FILE *to)
 {
     fputs("not tested:\n", to);
+    if (hunt->story) {
+        around_print_untested(hunt, to);
+        return;
+    }
+
     print_reasons(hunt, why_not_applicable, names_all, to);
     print_seldom(hunt, to);
     print_reasons(hunt, why_partly, names_all, to);

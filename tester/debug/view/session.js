@@ -3,7 +3,7 @@
           stepEnds, makeFilm, redraw, onResult, forgetTimers, timers, playback */
 /* exported session, isRecorded, remember, lastPosition, timeNow, hasEnded, stepsSoFar, openScenario, changeSteps, moveToStep,
             moveToEvent, openPicture,
-            inTurn, post, fetchVariables, watchEdits, announce, saveScenario, savePage */
+            inTurn, post, hasVariables, fetchVariables, watchEdits, announce, saveScenario, savePage */
 
 const POLL_MS = 1000;
 
@@ -18,7 +18,6 @@ const session = {
     ends: [],       // of that run
     film: null,     // likewise
     studying: false,     // the user looks at the variables
-    hasVariables: false, // the solution has had some
     difference: undefined, // from the story: lesson.js
     isRemoved: false, // the story is played without its rule
     asks: false,    // the question before the next step is shown
@@ -81,11 +80,14 @@ async function post(route, steps) {
     return (await request(route, {method: 'POST', body: scenarioText({...session.scenario, steps})})).json();
 }
 
+// A solution has variables even if one run could not record them.
+const hasVariables = () => isRecorded() ? !!session.film.run.variables : !!data.impl;
+
 // Variables double the cost of a click. They are needed for their table, and for a log that is not saved.
 const wantsVariables = () => session.studying || !session.film?.run.hasLogs;
 
 function fetchVariables() {
-    const isMissing = session.hasVariables && session.film && !session.result.withVariables && !session.broken;
+    const isMissing = session.film && hasVariables() && !session.result.withVariables && !session.broken;
     if (isMissing && wantsVariables() && !session.waiting && !isRecorded()) changeSteps(session.scenario.steps);
 }
 
@@ -102,7 +104,6 @@ function noteAnswer(result) {
 function takeResult(result, steps, ends = stepEnds(result.runs[0])) {
     const scenario = {...session.scenario, steps};
     Object.assign(session, {scenario, result, ends, film: makeFilm(scenario, result, ends)});
-    session.hasVariables = result.withVariables ? !!session.film.run.variables : session.hasVariables;
     session.difference = findDifference();
     if (session.goal > lastPosition()) session.now = Infinity;
     session.position = Math.min(session.goal, lastPosition());

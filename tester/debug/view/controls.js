@@ -1,5 +1,5 @@
 // controls.js - what can be clicked, and the steps that a click adds.
-/* global capitalized, hostName, confinedClerks, newestLeader, isOpenPair, configAt, shardsShown, isRecorded, session, playback, html, update, pairsOf, stepsSoFar, stepsOfAll */
+/* global capitalized, hostName, confinedClerks, newestLeader, isOpenPair, isCutPair, configAt, shardsShown, isRecorded, session, playback, html, update, pairsOf, stepsSoFar, stepsOfAll */
 /* exported controls, adding, stepButton, unusedCommand, whyNoSteps, selectedServer, showControls */
 
 const controls = {
@@ -48,10 +48,17 @@ function selectedServer({run, cursor, states}) {
     return controls.chosen >= 0 ? controls.chosen : Math.max(newestLeader(states), 0);
 }
 
+// The servers that the last partition has split off, unless a link to the others has been healed since.
+function serversApart(run, steps) {
+    const side = steps.findLast(step => ['partition', 'heal', 'settle'].includes(step.do))?.with ?? [];
+    const others = [...run.states.keys()].filter(server => !side.includes(server));
+    const cursor = run.events[session.film.steps[session.position].last];
+    return side.filter(server => others.every(other => isCutPair({run, cursor}, [server, other])));
+}
+
 function serverButtons(run, server, {role}) {
     const steps = stepsSoFar(), up = role !== 'down';
-    const side = steps.findLast(step => ['partition', 'heal', 'settle'].includes(step.do))?.with ?? [];
-    const apart = side.includes(server);
+    const side = serversApart(run, steps), apart = side.includes(server);
     const other = apart ? side.filter(member => member !== server) : [...side, server].sort();
     const hasService = session.scenario.clerks || steps.some(step => step.do === 'append' || step.do === 'get');
     const button = (name, ...rest) => stepButton(`${name} ${server}`, ...rest);

@@ -1,6 +1,6 @@
 // network.js - the state of the links as a whole: the two groups of a partition, and a sentence.
 /* global svg, pairsOf, lastingFlow, isOpenPair, stage, stagePoint, serverLabel, session, flowNow */
-/* exported sidesOf, drawSides, networkText */
+/* exported isCutPair, sidesOf, drawSides, networkText */
 
 const SIDE_WIDTH = 94;    // of the area behind a group, around servers of the usual size
 const DIVIDE_REACH = 16;  // of the dividing line beyond the ring; further out are the timers' numbers

@@ -1,6 +1,6 @@
 // caption.js - the two lines above the ring: the step, and what came of it.
 /* global SOON_US, capitalized, noteOf, questionBefore, isPicture, data, session, sentence, beginsLife, search, hasEnded, html,
-          update, storyNow, storyStep, isTelling, nextTitle, verdictText, lastCommonStep, commandName, callerFirst */
+          update, storyNow, storyStep, isTelling, nextTitle, verdictText, lastCommonStep, commandName, callerFirst, withNames */
 /* exported showCaption */
 
 // Events that explain a step, with the most important ones first.
@@ -90,7 +90,7 @@ function captionOfStep(moment) {
     // A link may lead straight to an answer.
     const asked = note && questionBefore(position)?.[0];
     return [[`${stepText()}.`, asked, remark, verdict, next && `Next: ${next}.`].filter(Boolean).join(' '),
-            refused ? `This step could not be played: ${refused}.`
+            refused ? `This step could not be played: ${withNames(film.run, refused)}.`
                 : note ? answerText(position) + note : hasEnded() ? 'The run fails in this step.'
                 : step.do === 'run' ? latestNews(moment) : effectsText(position, moment.cursor)];
 }

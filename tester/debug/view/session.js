@@ -1,5 +1,5 @@
 // session.js - the scenario of the playground, and its runs on the server.
-/* global decisiveEvent, findDifference, storyNow, storyStep, isWholeStory, linkNow, ROW_STEP, isPicture, data, byId, utf8,
+/* global decisiveEvent, findDifference, storyNow, storyStep, isWholeStory, linkNow, ROW_STEP, isPicture, data, byId, utf8, withNames,
           stepEnds, makeFilm, redraw, onResult, forgetTimers, timers, playback */
 /* exported session, isRecorded, remember, lastPosition, timeNow, hasEnded, stepsSoFar, openScenario, changeSteps, moveToStep,
             moveToEvent, openPicture,
@@ -133,7 +133,7 @@ function finishChange(result, steps, change, {tried, quiet}) {
     const failed = result instanceof Error, ends = result.runs && stepEnds(result.runs[0]);
     const refused = ends?.[tried]?.refused;
     Object.assign(session, {waiting: null, compiling: false});
-    if (failed || !quiet) session.notice = failed ? result.message : refused ? `That step cannot be played: ${refused}.` : '';
+    if (failed || !quiet) session.notice = failed ? result.message : refused ? `That step cannot be played: ${withNames(session.film.run, refused)}.` : '';
     if (!failed) noteAnswer(result);
     if (ends && !refused) {
         Object.assign(session, change);

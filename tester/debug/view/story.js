@@ -239,8 +239,8 @@ function isNews(run, event) {
 // All words must fit: server:N, term:N, or a part of the sentence or method.
 function matches(run, event, words) {
     return ['step', 'mark', 'end'].includes(event.kind) || words.every(word => {
-        const [, key, number] = word.match(/^(server|term):(\d+)$/) ?? [];
-        if (key === 'server') return [event.lane, event.to].includes(+number);
+        const [, key, number] = word.match(/^(server|term):[a-z]*(\d+)$/) ?? [];
+        if (key === 'server') return [event.lane, event.to].some(lane => lane >= 0 && lane === serverOfDigit(number));
         if (key === 'term') {
             return +number === ((event.method && gist(run, event).term) ??
                                 stateAt(run, event.lane, event)?.term);

@@ -104,5 +104,5 @@ function showDifference() {
 // A question is asked only if this run will bear out its answer.
 function questionBefore(number) {
     const {ask} = storyStep(number) ?? {};
-    return ask && !session.isRemoved && isTelling() && noteOf(number).note ? ask : undefined;
+    return ask && !session.isRemoved && isWholeStory() && noteOf(number).note ? ask : undefined;
 }

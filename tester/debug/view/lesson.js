@@ -74,7 +74,7 @@ function noteOf(number) {
     const [expected, usual] = [step.expect, step.usually].map(facts => judge(facts, number));
     const isUsual = !ends[number].refused && usual.every(fact => fact.holds !== false);
     const remark = !isUsual ? `Designs may differ here. ${step.differs ?? ''}` : !data.impl ? ''
-        : !expected.length ? 'Designs may differ here, so nothing is checked.'
+        : !expected.length ? 'Designs may differ here, so only the rules of Raft are checked.'
         : expected.every(fact => fact.holds) ? '✓ Your code does what is expected.' : 'The logs could not be checked.';
     return {note: isUsual ? step.note : undefined, remark};
 }

@@ -438,6 +438,14 @@ static const char *transfer(struct cluster *c, int server, int to)
     return server == to ? "the server leads already" : NULL;
 }
 
+/* A leader refuses too, for example before part 2B. */
+static const char *why_refused(const struct cluster *c, int server)
+{
+    return oracle_look(c->lab->oracle, server).role == LAB_LEADER
+               ? "the server leads, but its raft_start() refused the command"
+               : "the server refused the command, as only a leader takes one";
+}
+
 const char *live_call(struct cluster *c, const struct scenario_step *step)
 {
     int server = step->server == THE_LEADER ? newest_leader(c, all_servers(c))
@@ -456,7 +464,7 @@ const char *live_call(struct cluster *c, const struct scenario_step *step)
         return NULL;
     default:
         if (!offer_command(c, server, step_command(c, step))) {
-            return "the server refused the command, as only a leader takes one";
+            return why_refused(c, server);
         }
         offer_rest(c, step, server);
         return NULL;

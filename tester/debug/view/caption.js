@@ -13,6 +13,8 @@ const WITHOUT_EFFECT = {
     time_out: 'The server sends its messages, and keeps its role.',
 };
 
+const NO_CHANGE_YET = 'So far in this step, no role or log has changed.';
+
 const asSentence = text => `${capitalized(text)}.`;
 const sayEvent = event => asSentence(event.kind === 'op'
     ? `clerk ${event.lane - session.film.run.servers} has its answer for the key ${event.key}: ${event.words}`
@@ -56,17 +58,19 @@ function effectsText(number, cursor) {
     const remark = step.do === 'time_out' && last === end && heartbeatText(number, step, last) || replacementText(first, last, effects.at(-1)?.lane);
 
     return [...effects.slice(remark ? -1 : 0).map(sayEvent), remark].filter(Boolean).join(' ') ||
-        (last !== end ? 'So far in this step, no role or log has changed.' : WITHOUT_EFFECT[step.do] ?? 'No role or log changes.');
+        (last !== end ? NO_CHANGE_YET : WITHOUT_EFFECT[step.do] ?? 'No role or log changes.');
 }
 
 function latestNews({cursor}) {
-    const {film: {told}, position} = session;
+    const {film: {told}, position, clickedAt} = session;
     for (let i = search(told, cursor.id, event => event.id); told[i]?.step === position; i--) {
         if (NEWS.includes(told[i].kind) && !beginsLife(told[i])) {
             return [sayEvent(told[i]), replacementText(told[i], cursor, told[i].lane)].filter(Boolean).join(' ');
         }
     }
-    return position > 1 ? effectsText(position - 1, cursor) : 'All timers run. The server whose arc ends first starts an election.';
+    if (position === 1) return 'All timers run. The server whose arc ends first starts an election.';
+    // A click while the cluster plays also adds this step, so its own caption has not been seen.
+    return clickedAt < position - 1 ? effectsText(position - 1, cursor) : NO_CHANGE_YET;
 }
 
 // What follows a question begins with its answer.

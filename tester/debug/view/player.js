@@ -90,7 +90,7 @@ function runOn() {
         playback.moving = true;
         changeSteps([...steps.slice(0, -1), {...last, ms}], {ahead: true, now: film.steps[position].stop});
     } else {
-        changeSteps([...steps, newRun()], {ahead: true});
+        changeSteps([...steps, newRun()], {ahead: true, clickedAt: Infinity});
     }
 }
 

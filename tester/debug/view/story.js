@@ -19,7 +19,7 @@ function hostName(run, lane) {
 
 // A text about "server 0" or "servers 1, 2 and 3", with those names.
 function withNames(run, text) {
-    return !run.serverNames.length ? text : text.replace(/\b[Ss]erver(?: (\d)|s (\d(?:(?:, | and | or )\d)+))\b/g,
+    return !run.serverNames.length ? text : text.replace(/\b[Ss]erver(?: ?(\d)|s (\d(?:(?:, | and | or )\d)+))\b/g,
         (all, one, several) => (one ?? several).replace(/\d/g, server => hostName(run, +server)));
 }
 

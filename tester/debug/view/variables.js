@@ -145,7 +145,7 @@ function writesOf(run, cell, at) {
             html('span', {class: 'faint'}, `${timeText(run, time)} s `),
             html('b', {}, `${text(cell.writes[first + i - 1])} → ${text(number)}`), ' ',
             texts[site] ?? (thread ? '' : value < 0 ? 'it no longer exists' : 'its first known value'),
-            thread && html('span', {class: 'faint'}, ` (${thread})`));
+            thread && html('span', {class: 'faint'}, ` (${renamed(run, thread)})`));
     };
     const shown = cell.writes.slice(first, first + WRITES_SHOWN);
     return html('div', {class: 'writes'},

@@ -252,4 +252,5 @@ async function savePage() {
     }
 }
 
-window.addEventListener('pagehide', () => session.scenario && remember());
+// A reload has taken its state from the history before "pagehide" fires.
+window.addEventListener('beforeunload', () => session.scenario && remember());

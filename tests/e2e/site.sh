@@ -55,7 +55,7 @@ fact 'each block in a list is indented by four spaces' $(($(wc -l <"$out") != 0)
 site=$PWD/build/site
 expect 0 'index.html$' make -s -o deps -o raftlab site
 expect 0 '^the story plays' tests/support/site_pages.py "$site"
-has '^14 searches find their pages'
+has '^16 searches find their pages'
 has '^a search finds each command'
 has '^the logo opens the first page'
 has '^each story asks, and breaks without its rule'

@@ -15,7 +15,8 @@ FIRST_HITS = {"heartbeat": "labs/raft/index.html", "key/value lab": "labs/kvraft
               "election restriction": "labs/raft/index.html", "install": "install.html", "playground": "playground.html",
               "gdb": "memory.html", "late days": "instructor.html", "C++": "cpp.html", "persister_begin": "persister.h.html",
               "what does E807 mean": "failures.html", "asymmetric partition": "scenarios.html",
-              "how do I give a student an extension?": "deadlines.html", "playgr": "playground.html"}
+              "how do I give a student an extension?": "deadlines.html", "playgr": "playground.html",
+              "segfault": "memory.html", "plagiarism": "instructor.html"}
 DAMAGE = {"split-vote": "no leader without a majority", "stale-candidate": "leader completeness",
           "figure-8": "no committed command is lost", "saved-vote": "two leaders", "snapshot": "snapshot content"}
 TABS = ["Home", "Grade a lab", "Teach Raft", "Reproduce a partition bug", "More topics", "Reference", "Maintain"]

@@ -175,6 +175,125 @@ def write_and_edit():
         shows("#nodes .leader .name", f"^{leader}$")
 
 
+def is_in_sight(selector):
+    """Whether the middle of each such element's last line is neither covered nor clipped."""
+    return page.script("""const elements = [...document.querySelectorAll(arguments[0])];
+        return elements.length > 0 && elements.every(element => {
+            const {left, right, bottom} = element.getBoundingClientRect();
+            return element.contains(document.elementFromPoint((left + right) / 2, bottom - 4));
+        })""", selector)
+
+
+def open_steps(*steps):
+    page.script("openChoice(arguments[0], arguments[0].steps.length)",
+                {"format": "raftlab-scenario/1", "title": "t", "servers": 3, "steps": steps})
+    page.settle()
+
+
+def scrolled_logs(url):
+    """The table follows the longest log, and scrolls back to one that lags."""
+    open_afresh(url)
+    elect = {"do": "elect", "server": 0, "with": [1, 2]}
+    offers = [{"do": "offer", "server": 0, "command": name} for name in "abcdefghijklm"]
+    open_steps(elect, offers[0], {"do": "wait", "ms": 100}, *offers[1:])
+    check(is_in_sight('#servers [data-index="13"]'), "the end of the leader's log")
+    page.script("byId('servers').scrollLeft = 0")
+    page.press("1")
+    check(is_in_sight("#servers .follower .entry"), "the followers' entries, even after a redraw")
+    page.press("0", "s")
+    check(is_in_sight('#servers [data-index="14"], #servers .who'), "a new entry, and the servers' names")
+
+    open_steps(elect, *offers[:4])
+    page.click("[data-pane=events]")
+    check(is_in_sight('#servers [data-index="1"]') and is_in_sight("#servers .leader .entry"), "four entries beside a tab")
+
+
+def split_after_healing(url):
+    open_afresh(url)
+    page.choose("Cluster of 3 servers")
+    page.do("split 0", "link 0 1", "link 0 2", "split 1")
+    shows("#network", "0 and 2 cannot reach 1")
+
+
+def names_in_refusal_and_filter(url):
+    open_afresh(url + "#figure-8/1")
+    page.click("#takeOver")
+    page.do("snapshot 4")
+    shows("#notice", "S5 has applied nothing")
+    page.do("crash 0", "crash 1")
+    page.click("[data-pane=events]")
+    for word in "server:1", "server:S1":
+        page.find("#filter").clear()
+        page.find("#filter").send_keys(word)
+        events = page.text("#story li:not(.step)")
+        check("S1 crashes" in events and "S2 crashes" not in events, word, events)
+
+
+def reload_while_playing(url):
+    open_afresh(url)
+    page.choose("Real time")
+    page.click("#primary")
+    page.until(lambda: page.text("#nodes .leader"))
+    page.driver.refresh()
+    page.settle()
+    shows("#nodes .leader", "leader")
+
+
+def keys_in_a_story(url):
+    open_afresh(url + "#figure-8/11")
+    page.click("[data-pane=held]")
+    page.press(Keys.PAGE_DOWN)
+    shows("#caption", "^Figure 8: a question")
+    page.click("#keys summary")
+    page.press(Keys.ESCAPE)
+    check(not page.text("#keys .menu"), "Escape closes the help")
+
+
+def banners():
+    """They name the code, and leave room for all logs."""
+    write_raft({" && term_at(rf, n) == rf->saved.current_term": ""})
+    with Server(LAB, "--impl", "raft.c") as server:
+        page.open(server.url + "#split-vote/5")
+        shows("#caption", "only the rules of Raft are checked")
+        page.choose("Figure 8")
+        page.press(Keys.END)
+        shows("#head", "Your lines: .* S1/send_append wrote")
+        check(is_in_sight("#head p, #servers th[data-server]"), "the banner of a story")
+
+        page.script("openChoice(JSON.parse(arguments[0]), 14)", (ROOT / "tests/data/scenarios/stories/0.8-figure-8.json").read_text())
+        page.settle()
+        page.click("[data-pane=variables]")
+        shows("#head", "In your code")
+        check(is_in_sight("#head p, #servers th[data-server]"), "the banner beside a tab")
+
+
+def variables_after_loop():
+    write_raft({"    s->current_term++;": "    for (volatile int spin = 1; spin;) {}\n    s->current_term++;"})
+    with Server(LAB, "--impl", "raft.c") as server:
+        page.open(server.url)
+        page.click("[data-pane=variables]")
+        page.do("time_out 0")
+        shows("#variables", "^This run takes too long")
+        page.press(Keys.LEFT)
+        page.do("crash 0")
+        shows("#variables", "commit_index")
+
+
+def unfinished_rafts():
+    with Server(LAB, "--impl", ROOT / "examples/raft/raft.c") as server:
+        page.open(server.url)
+        page.do("time_out 0", "deliver all", "deliver all", "submit 0")
+        shows("#notice", r"the server leads, but its raft_start\(\) refused")
+    with Server(LAB, "--impl", ROOT / "course/labs/raft/raft.c") as server:
+        page.open(server.url)
+        page.do("crash 1")
+        page.click("#primary")
+        page.until(lambda: "Step 2" in page.text("#caption"))
+        shows("#caption .large", "no role or log has changed")
+        page.do("crash 2")
+        shows("#caption .large", "^Server 2 crashes.$")
+
+
 def crash_at_start():
     write_raft({"    restore(rf);": "    abort();\n    restore(rf);"})
     with Server(LAB, "--impl", "raft.c") as server:
@@ -201,7 +320,8 @@ def line_of_partition():
 
 with Browser(Path.cwd()) as page:
     with Server(LAB) as reference:
-        for case in take_over, votes_and_frames, retried_entry, confined_clerk:
+        for case in (take_over, votes_and_frames, retried_entry, confined_clerk, scrolled_logs, split_after_healing,
+                     names_in_refusal_and_filter, reload_while_playing, keys_in_a_story):
             case(reference.url)
         line_of_partition()
         keep_names(reference.url)
@@ -209,6 +329,9 @@ with Browser(Path.cwd()) as page:
     doubled_in_memory()
     write_and_edit()
     crash_at_start()
+    banners()
+    variables_after_loop()
+    unfinished_rafts()
     errors = page.errors()
     check(not errors, errors)
 print(f"{sum(results)} passed, {results.count(False)} failed")

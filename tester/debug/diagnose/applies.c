@@ -28,15 +28,17 @@ static void check_order(struct witness *w, int server,
     if (!skips && !again && msg->index + msg->is_snapshot > seen->delivered) {
         return;
     }
+    enum mistake kind =
+        msg->is_snapshot || (skips && seen->saved_snapshot > seen->delivered)
+            ? WRONG_SNAPSHOT_DELIVERY
+            : DELIVERY_OUT_OF_ORDER;
     if (seen->has_delivered) {
-        forbidden_step(w, DELIVERY_OUT_OF_ORDER, server, NULL,
-                       to_entries_from(msg->index),
+        forbidden_step(w, kind, server, NULL, to_entries_from(msg->index),
                        "server %d put %sindex %" PRIu64
                        " on its apply channel after index %" PRIu64,
                        server, what, msg->index, seen->delivered);
     } else if (seen->life == 1) {
-        forbidden_step(w, DELIVERY_OUT_OF_ORDER, server, NULL,
-                       to_entries_from(msg->index),
+        forbidden_step(w, kind, server, NULL, to_entries_from(msg->index),
                        "server %d began by delivering %sindex %" PRIu64, server,
                        what, msg->index);
     } else if (!again && log_of(w, server) && w->indexes == AGREES &&
@@ -60,7 +62,7 @@ static void check_snapshot(struct witness *w, int server,
         return;
     }
     if (is_saved && !msg->is_snapshot && msg->index == seen->saved_snapshot) {
-        forbidden_step(w, WRONG_DELIVERY, server, NULL,
+        forbidden_step(w, WRONG_SNAPSHOT_DELIVERY, server, NULL,
                        to_entries_from(msg->index),
                        "server %d delivered its snapshot up to index %" PRIu64
                        " as a command, without setting is_snapshot",
@@ -70,18 +72,20 @@ static void check_snapshot(struct witness *w, int server,
                seen->disk.base == seen->saved_snapshot &&
                !is_made(&seen->debts[OWES_ENTRY].claim)) {
         forbidden_step(
-            w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
+            w, WRONG_SNAPSHOT_DELIVERY, server, NULL,
+            to_entries_from(msg->index),
             "server %d delivered its saved snapshot, which ends at index "
             "%" PRIu64 ", with index %" PRIu64,
             server, seen->saved_snapshot, msg->index);
     } else if (msg->is_snapshot && msg->index == seen->saved_snapshot &&
                oracle_snapshot_index(msg->bytes) != msg->index) {
-        forbidden_step(
-            w, WRONG_DELIVERY, server, NULL, to_entries_from(msg->index),
-            "server %d delivered %s for index %" PRIu64
-            " in place of the snapshot that it had saved",
-            server, msg->bytes.size == 0 ? "no bytes" : "other bytes",
-            msg->index);
+        forbidden_step(w, WRONG_SNAPSHOT_DELIVERY, server, NULL,
+                       to_entries_from(msg->index),
+                       "server %d delivered %s for index %" PRIu64
+                       " in place of the snapshot that it had saved",
+                       server,
+                       msg->bytes.size == 0 ? "no bytes" : "other bytes",
+                       msg->index);
     }
 }
 

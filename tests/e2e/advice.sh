@@ -4,6 +4,7 @@ set -u
 cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 unset MAKEFLAGS MAKELEVEL CC CFLAGS SEED SEEDS ARGS TEST PART
+root=$PWD
 grown=$PWD/tests/data/grown
 helpers=(plant line_of)
 
@@ -90,12 +91,24 @@ a_lone_server_fails_the_task_that_describes_it() {
     has 'only one server'
 }
 
+a_mistake_leads_to_the_task_of_its_rule() {
+    sed 's/rf->votes = 1;/rf->votes++;/' "$grown/raft.c" >raft.c
+    expect 2 '^Task 4 of ' make -s next
+    has '^5 tasks pass'
+    has "^README.md:$(grep -nF '**Task 4:' README.md | cut -d: -f1) describes the broken rule"
+    expect 2 '^Task 4 of ' make -s next ARGS=--verbose
+
+    cp "$root/tests/plugins/compact/raft.c" .
+    holds 'the bug applies' patch -s raft.c "$root"/tests/mutants/causes/195-*.patch
+    expect 2 '^ +in Raft, .*\(section 7\)' make -s test TEST=TestSnapshotBasic2D SEEDS=3
+}
+
 a_warning_is_printed_with_its_line() {
     plant bugs/default-before-unpack mistakes/snapshot-not-delivered
     expect 2 '^warning in .*\(W101\)' make -s next
     has "saved\.voted_for .*raft\.c:$(line_of 'UNPACK(saved')\)\$"
 
-    COLUMNS=80 expect 2 '^Task 21 of ' make -s next
+    COLUMNS=80 expect 2 '^Task 22 of ' make -s next
     holds 'the warning and the failure fit on one screen' test "$(wc -l <"$out")" -le 24
 }
 

@@ -127,7 +127,8 @@ raft 2A 's/if (term > rf->saved.current_term)/if (false)/' && stops_at . 'a serv
 raft 2A 's/reply->vote_granted = grant;//' && stops_at . 'a candidate with a majority becomes leader'
 raft 2A 's/^ *update_peers(rf);//' && stops_at . 'the leader sends heartbeats'
 raft 2A 's/still(rf, LAB_CANDIDATE, call->args.term)/rf->role == LAB_CANDIDATE/' &&
-    stops_at . 'late and refused messages do not disturb an election'
+    stops_at . 'a candidate with a majority becomes leader'
+has '^6 tasks pass'
 raft 2B 's/args.entries_count = .*/args.entries_count = 0;/' && stops_at . 'the leader sends a command to its followers'
 raft 2B 's/^ *commit(rf, n);//' && stops_at . 'the leader commits and applies a command'
 raft 2B 's/^ *commit(rf, args->leader_commit.*//' && stops_at . 'the followers apply it too'

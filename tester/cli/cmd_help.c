@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tester/util/files.h"
 #include "tester/util/program_path.h"
 #include "tester/util/terminal.h"
 #include "tester/util/text.h"
@@ -73,15 +72,6 @@ void command_print_first(FILE *to)
           to);
 }
 
-/* tools/kit/handout.sh puts lab.mk beside the program. */
-static bool is_in_handout(void)
-{
-    char *directory = program_directory();
-    bool found = file_exists(directory, "lab.mk");
-    free(directory);
-    return found;
-}
-
 /* The whole help of "run" would bury these options among its others. */
 static const struct command faults_topic = {
     .usage = "run --drop 20% --delay 5-50ms --partition 0,1@2s-5s --seed 7",
@@ -130,7 +120,7 @@ static int cmd_help(const struct options *options)
     }
     puts("raftlab - run and grade a Raft for the 6.824 labs, "
          "deterministically\n\nusage: raftlab COMMAND [NAMES] [OPTIONS]");
-    bool in_handout = is_in_handout();
+    bool in_handout = program_is_in_handout();
     if (in_handout) {
         print_section("In the folder of a lab, make runs these commands on "
                       "your code; 'make help-all' lists its targets.");

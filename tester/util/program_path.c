@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/owned.h"
+#include "tester/util/files.h"
 #include "tester/util/text.h"
 
 static void remove_last_name(char *path)
@@ -45,4 +47,11 @@ char *program_root(void)
         remove_last_name(root);
     }
     return root;
+}
+
+/* tools/kit/handout.sh puts lab.mk beside the program. */
+bool program_is_in_handout(void)
+{
+    OWNED char *directory = program_directory();
+    return file_exists(directory, "lab.mk");
 }

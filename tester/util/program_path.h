@@ -13,6 +13,9 @@ char *program_directory(void);
  * lies where it was built, in <root>/build/<variant>/. */
 char *program_root(void);
 
+/* Is this the program of a handout, which may lack commands and tests? */
+bool program_is_in_handout(void);
+
 /* Return true if the headers that plug-ins include are below root. */
 bool has_lab_headers(const char *root);
 

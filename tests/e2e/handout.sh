@@ -84,6 +84,7 @@ expect 2 '^Task 1 of ' student pb next
 expect 2 '^  not run  19  a server saves before it replies$' student raft next LIST=1
 has '^Task 1 of 25: '
 has_no 'accepts a command|^2B'
+expect 2 'this handout withholds that test' student raft replay TEST=TestStrictSimultaneousVotes SEED=1
 holds 'no link in it is broken' tools/site/links.py "$kit"
 refuses 'is no empty folder'
 

@@ -16,6 +16,7 @@
 #include "tester/run/rubric/description.h"
 #include "tester/run/setup/kept_scenario.h"
 #include "tester/run/setup/lab_program.h"
+#include "tester/util/program_path.h"
 #include "tester/util/text.h"
 
 enum { SUGGESTIONS = 3, SHORTEST_BEGINNING = 5 };
@@ -199,6 +200,13 @@ static void complain_unknown(const char *word)
     } else {
         fprintf(stderr, "raftlab: there is no test or part '%s';", word);
         print_nearest(word);
+
+        /* A handout must not know even the names of the tests that it lacks. */
+        if (program_is_in_handout()) {
+            fputs("\nIf the feedback on your grade names it, this handout "
+                  "withholds that test, so you cannot repeat its runs.",
+                  stderr);
+        }
     }
     fputc('\n', stderr);
 }

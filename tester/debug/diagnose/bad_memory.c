@@ -48,6 +48,21 @@ static const struct verdict *with_lines(const struct verdict *verdict)
     return &explained;
 }
 
+/* A fence stands in for two rules. */
+static const char *rule_of_access(const struct verdict *ended)
+{
+    if (strcmp(ended->rule, SIM_FENCE_RULE) != 0) {
+        return ended->rule;
+    }
+
+    for (uint32_t i = 0; i < ended->run.site_count; i++) {
+        if (ended->run.sites[i].role == SIM_FREED) {
+            return "use after free";
+        }
+    }
+    return "out of bounds";
+}
+
 /* Describe the bad access that has ended a run. */
 static struct bad_memory describe(struct text *text,
                                   const struct verdict *ended)
@@ -58,6 +73,7 @@ static struct bad_memory describe(struct text *text,
                                .at = verdict->run.now,
                                .hash = verdict->run.hash,
                                .steps = verdict->run.steps};
+    snprintf(found.rule, sizeof(found.rule), "%s", rule_of_access(ended));
     if (verdict->sites.count > 0) {
         found.site = verdict->sites.at[0];
     }

@@ -11,6 +11,7 @@
 struct bad_memory {
     bool has_access;       /* to a freed block, or outside of one, */
     sim_ns at;             /* at this time */
+    char rule[64];         /* which breaks this one of rules.h */
     bool is_erratic;       /* the run depends on addresses or on fresh memory */
     struct code_site site; /* of the access */
 

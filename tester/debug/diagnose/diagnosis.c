@@ -52,7 +52,7 @@ static void take_findings(struct second_run *second,
     /* A bad access will replace it, since that may have caused any step. */
     text_put(&TEXT_IN(diagnosis->findings.also_found), "%s", found->other_step);
     /* Only this process writes these. */
-    diagnosis->findings.place[0] = '\0';
+    diagnosis->findings.place[0] = diagnosis->findings.access_rule[0] = '\0';
     diagnosis->findings.comes_first = diagnosis->findings.is_erratic = false;
     diagnosis->moment = found->moment;
     diagnosis->stuck_since = found->stuck_since;
@@ -199,6 +199,8 @@ static void find_bad_memory(struct diagnosis *diagnosis, struct runner_job job,
                                  ending->hash, ending->rule);
     }
     diagnosis->bad_access = found.site;
+    text_put(&TEXT_IN(findings->access_rule), "%s", found.rule);
+    findings->access_at = found.at;
     findings->comes_first =
         found.has_access && found.at < ending->now &&
         (ending->kind == VERDICT_HEAP || ending->kind == VERDICT_CRASH);

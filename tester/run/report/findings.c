@@ -9,6 +9,7 @@
 
 #include "base/bytes.h"
 #include "base/owned.h"
+#include "tester/run/report/rules.h"
 #include "tester/util/clean_text.h"
 #include "tester/util/text.h"
 
@@ -61,6 +62,10 @@ json_t *findings_json(const struct findings *findings)
         if (json_array_size(lines) > 0) {
             json_object_set(object, parts[i].member, lines);
         }
+    }
+    if (findings && findings->access_rule[0] != '\0') {
+        member_set_text(object, "access_code",
+                        rule_of(VERDICT_HEAP, findings->access_rule)->code);
     }
     if (json_object_size(object) == 0) {
         json_decref(object);

@@ -13,8 +13,8 @@
 const struct mistake_kind *findings_mistake(const struct findings *findings);
 
 /* Return a new object with the members "step", "server", "at_ms", "kind",
- * "assumed", "seen", "not_checked" and "also_found", each only if it has
- * content. NULL: none has, or `findings` is NULL. */
+ * "assumed", "seen", "not_checked", "also_found" and "access_code", each only
+ * if it has content. NULL: none has, or `findings` is NULL. */
 json_t *findings_json(const struct findings *findings);
 
 /* findings_mistake() for such an object. Reports before 0.9 have no kinds. */

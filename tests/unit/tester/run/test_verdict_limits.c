@@ -142,6 +142,7 @@ static const struct {
     {MEMBER(diagnosed.findings.seen), LINES},
     {MEMBER(diagnosed.findings.unread), LINES},
     {MEMBER(diagnosed.findings.also_found), LINES},
+    {MEMBER(diagnosed.findings.access_rule), ONE_LINE},
     {MEMBER(diagnosed.findings.assumed), ONE_LINE},
     {MEMBER(diagnosed.guess), ONE_LINE},
     {MEMBER(diagnosed.other_step), ONE_LINE},

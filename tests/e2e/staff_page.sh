@@ -17,7 +17,34 @@ a_mutex_left_locked_is_a_mistake() {
     plant 03 ada.c
     shows 0 ' graded' batch class 2B --lab raft --seeds 1 --out out
     expect 0 '<details class=mistake data-key="E807"' cat out/index.html
+    has 'Mistakes found in 1 of 1 submission<'
     has_no 'cause was not found'
+}
+
+a_bad_access_behind_a_symptom_is_a_mistake() {
+    sed '/^static void \*ask_for_vote/,/^}/{/free(call)/d; s/if (ok) {/free(call); &/}' "$root/tests/plugins/compact/raft.c" >class/ada.c
+    shows 0 ' graded' batch class TestInitialElection2A --lab raft --seeds 1 --out out
+    json_has out/reports/ada/report.json '.tests[0].failure | .code == "E301" and .diagnosis.access_code == "E702"'
+
+    expect 0 '<details class=mistake data-key="E702"' cat out/index.html
+    has 'average cost of 5.0 points'
+    has 'For example, .* freed, in ask_for_vote'
+    has_no 'cause was not found'
+}
+
+only_uploads_are_counted_and_each_score_is_explained() {
+    echo '{"seeds": 1, "late_penalty": 0.2, "parts": [{"name": "2A", "deadline": "2027-02-01T00:00:00Z", "points": 5,
+        "tests": [{"test": "TestInitialElection2A"}, {"scenario": "what-if.json", "points": 1}]}]}' >rubric.json
+    cp "$root/examples/what-if.json" .
+    "$root/tests/stages/cut.sh" raft 2A >class/ada.c && cp class/ada.c class/bob.c
+    printf '%s\n' name,submitted 'ada,on time' bob,2027-02-01T01:00:00Z >times.csv
+    printf '%s\n' name,Lab ada, bob, cy, >book.csv
+    shows 0 ' graded' batch class --rubric rubric.json --submitted times.csv --gradebook book.csv --column Lab --out out
+
+    expect 0 '<h2>The results of 2 submissions' cat out/index.html
+    has '>ada<.*<td>scaled from 5 points'
+    has '>bob<.*lateness costs 1 of its points'
+    has_no 'passed no test'
 }
 
 a_class_that_does_not_compile_has_not_passed() {

@@ -182,6 +182,7 @@ class_page() {
 }
 
 cp staff/grades/2B/index.html "$out"
+has '<h1>Raft, deadline 2B</h1>'
 class_page
 if needs chromium; then
     "$root/tools/browser.sh" --dump-dom "file://$PWD/staff/grades/2B/index.html" >"$out" 2>/dev/null

@@ -4,7 +4,9 @@
  * A class is the report of a blank sheet, which gives the columns, with a list
  * "submissions" of summaries (summary.h). Each of those also has "submission",
  * "submitted", and the "name" and "id" of its people. The class also
- * has the list of "remarks" (remarks.h).
+ * has the list of "remarks" (remarks.h), and in a term its "deadline".
+ * The list "uploads" leaves out the rows that merely stand for a person, such
+ * as one who has handed in nothing.
  *
  * In a term, its tables show the list "people" instead. That has such a row for
  * each person, with the points of their "corrections", and the "adjustment" by

@@ -3,6 +3,7 @@
  * Layer: tester/grade/class. See outputs.h. */
 #include "tester/grade/class/outputs.h"
 
+#include "base/owned.h"
 #include "tester/grade/class/html.h"
 #include "tester/grade/class/teaching.h"
 #include "tester/grade/class/troubles.h"
@@ -216,10 +217,14 @@ static void write_tests(const json_t *class, bool with_hidden, FILE *to)
 
 static void write_title(const json_t *class, FILE *to)
 {
+    const char *deadline = member_text(class, "deadline");
+    OWNED char *title = text_of("%s%s%s", member_text(class, "title"),
+                                deadline[0] ? ", deadline " : "", deadline);
+
     fputs(page_head, to);
-    format_escaped(member_text(class, "title"), to);
+    format_escaped(title, to);
     fputs("</title>\n<main>\n<h1>", to);
-    format_escaped(member_text(class, "title"), to);
+    format_escaped(title, to);
     fputs("</h1>\n", to);
 }
 

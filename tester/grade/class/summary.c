@@ -10,6 +10,7 @@
 #include "tester/grade/cap.h"
 #include "tester/grade/class/troubles.h"
 #include "tester/grade/compiler_remarks.h"
+#include "tester/grade/points.h"
 #include "tester/grade/sheet.h"
 #include "tester/grade/status.h"
 #include "tester/run/report/findings.h"
@@ -228,15 +229,52 @@ static void add_not_passed(json_t *summary, const json_t *report)
     member_set_text(summary, "not_passed", any_passed ? names : NOT_PASSED_ALL);
 }
 
+/* Without these, a score would differ from the sum of its parts, or from that
+ * of the same upload by somebody else, for no visible reason. */
+static void note_adjustments(json_t *summary, const json_t *report)
+{
+    const json_t *row;
+    double late = 0;
+    for (size_t i = 0; (row = member_at(report, "tests", i)); i++) {
+        late += member_number(row, "points") * member_number(row, "late_share");
+    }
+    if (late > 0) {
+        OWNED char *reason =
+            text_of("lateness costs %.9g of its points", points_rounded(late));
+        summary_add_item(summary, "note", reason);
+    }
+
+    if (json_object_get(report, "score") && json_object_get(report, "points") &&
+        member_number(report, "points") != member_number(report, "max_score")) {
+        OWNED char *reason =
+            text_of("scaled from %.9g points, because some tests are "
+                    "not in the total",
+                    member_number(report, "points"));
+        summary_add_item(summary, "note", reason);
+    }
+}
+
 json_t *summary_of(const json_t *report)
 {
-    static const char *const names[] = {
-        "status",       "score",          "score_before_corrections",
-        "parts",        "not_applicable", "not_judged",
-        "raft_below",   "late_days_left", "over_budget",
-        "provisional",  "inapplicable",   "points",
-        "not_passed",   "test_faults",    "unexplained_value",
-        "sources_hash", "difference",     NULL};
+    static const char *const names[] = {"status",
+                                        "score",
+                                        "score_before_corrections",
+                                        "parts",
+                                        "not_applicable",
+                                        "not_judged",
+                                        "raft_below",
+                                        "late_days_left",
+                                        "over_budget",
+                                        "provisional",
+                                        "inapplicable",
+                                        "points",
+                                        "not_passed",
+                                        "test_faults",
+                                        "unexplained_value",
+                                        "sources_hash",
+                                        "difference",
+                                        "max_score",
+                                        NULL};
     const json_t *row;
     json_t *failed = json_object();
     json_t *summary = json_pack("{s:o}", "failed", failed);
@@ -247,6 +285,7 @@ json_t *summary_of(const json_t *report)
         add_not_passed(summary, report);
     }
     member_set_text(summary, "note", note);
+    note_adjustments(summary, report);
     json_object_set_new(summary, "for_staff",
                         json_boolean(is_for_staff(report)));
     const json_t *intake = json_object_get(report, "intake");

@@ -67,7 +67,7 @@ static void rank(struct ranking *ranking, const json_t *class,
                  enum audience audience, struct trouble trouble)
 {
     const json_t *row;
-    for (size_t i = 0; (row = member_at(class, "submissions", i)); i++) {
+    for (size_t i = 0; (row = member_at(class, "uploads", i)); i++) {
         const json_t *own = example_in(row, &trouble);
         if (own && (!trouble.shown ||
                     !suits(example_in(trouble.shown, &trouble), audience))) {
@@ -182,7 +182,7 @@ static void count_reaches(const json_t *class, const char *part,
                           size_t counts[REACHES])
 {
     const json_t *row;
-    for (size_t i = 0; (row = member_at(class, "submissions", i)); i++) {
+    for (size_t i = 0; (row = member_at(class, "uploads", i)); i++) {
         counts[reach_of(row, part)]++;
     }
 }
@@ -259,7 +259,7 @@ static void write_no_failure(const json_t *class, FILE *to)
 {
     const json_t *row;
     size_t passing = 0, others = 0;
-    for (size_t i = 0; (row = member_at(class, "submissions", i)); i++) {
+    for (size_t i = 0; (row = member_at(class, "uploads", i)); i++) {
         *(passes_any(class, row) ? &passing : &others) += 1;
     }
 
@@ -277,19 +277,34 @@ static void write_no_failure(const json_t *class, FILE *to)
     }
 }
 
+static size_t count_mistaken(const json_t *class, const struct ranking *ranking)
+{
+    const json_t *row;
+    size_t count = 0;
+    for (size_t i = 0; (row = member_at(class, "uploads", i)); i++) {
+        size_t k = 0;
+        while (k < ranking->mistakes && !example_in(row, &ranking->at[k])) {
+            k++;
+        }
+        count += k < ranking->mistakes;
+    }
+    return count;
+}
+
 void teaching_overview(const json_t *class, enum audience audience, FILE *to)
 {
     struct ranking ranking = ranking_of(class, audience);
-    size_t all = json_array_size(json_object_get(class, "submissions"));
-    OWNED char *heading =
-        text_of("Mistakes in %zu submission%s", all, all == 1 ? "" : "s");
+    size_t all = json_array_size(json_object_get(class, "uploads"));
+    OWNED char *uploads = text_of("%zu submission%s", all, all == 1 ? "" : "s");
+    OWNED char *heading = text_of("Mistakes found in %zu of %s",
+                                  count_mistaken(class, &ranking), uploads);
 
     fputs("<div class=overview><div>\n", to);
     write_ranks(&ranking, 0, ranking.mistakes, heading, to);
     write_ranks(&ranking, ranking.mistakes, ranking.count,
                 "Symptoms whose cause was not found", to);
     if (ranking.count == 0) {
-        fprintf(to, "<h2>%s</h2>\n", heading);
+        fprintf(to, "<h2>The results of %s</h2>\n", uploads);
         write_no_failure(class, to);
     }
     fputs("</div><div>\n", to);
@@ -382,7 +397,7 @@ static void write_submissions(const json_t *class,
 {
     const json_t *row;
     const char *before = "<p>Found in: ";
-    for (size_t i = 0; (row = member_at(class, "submissions", i)); i++) {
+    for (size_t i = 0; (row = member_at(class, "uploads", i)); i++) {
         if (example_in(row, trouble)) {
             fputs(before, to);
             html_submission(row, "log.txt", to);

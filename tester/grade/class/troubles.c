@@ -23,6 +23,14 @@ static const char *kind_of(const json_t *failure)
     return kind ? kind->name : NULL;
 }
 
+/* The code of the rule that a bad access in this failure has broken; NULL: none
+ * was found. */
+static const char *access_of(const json_t *failure)
+{
+    return json_string_value(
+        json_object_get(json_object_get(failure, "diagnosis"), "access_code"));
+}
+
 static json_t *example_of(const json_t *test)
 {
     const json_t *failure = json_object_get(test, "failure");
@@ -30,6 +38,11 @@ static json_t *example_of(const json_t *test)
     member_set_text(example, "test", member_text(test, "name"));
     members_copy(example, failure,
                  (const char *const[]){"code", "what", "diagnosis", NULL});
+    if (access_of(failure)) {
+        json_object_set(
+            example, "what",
+            member_at(json_object_get(failure, "diagnosis"), "also_found", 0));
+    }
 
     bool is_shown = json_object_get(failure, "picture") != NULL;
     const char *file =
@@ -60,6 +73,22 @@ static const json_t *failure_of(const json_t *test)
                                               : NULL;
 }
 
+/* The code under which a failure or loss without a mistake is listed. A grade
+ * looks for bad accesses only in the first failures of a symptom, so one that
+ * it has found stands for the others too. */
+static const char *code_of(const json_t *failure, const json_t *report)
+{
+    const json_t *test;
+    const char *code = member_text(failure, "code");
+    const char *access = access_of(failure);
+    for (size_t i = 0; !access && (test = member_at(report, "tests", i)); i++) {
+        if (member_is(failure_of(test), "code", code)) {
+            access = access_of(failure_of(test));
+        }
+    }
+    return access ? access : code;
+}
+
 static void add_failures(json_t *mistakes, json_t *symptoms,
                          const json_t *report)
 {
@@ -68,7 +97,10 @@ static void add_failures(json_t *mistakes, json_t *symptoms,
         const json_t *failure = failure_of(test);
         if (kind_of(failure)) {
             keep_example(mistakes, kind_of(failure), test);
-        } else if (failure) {
+        } else if (access_of(failure)) {
+            keep_example(symptoms, access_of(failure), test);
+        } else if (failure &&
+                   member_is(failure, "code", code_of(failure, report))) {
             keep_example(symptoms, member_text(failure, "code"), test);
         }
     }
@@ -82,9 +114,8 @@ static void add_failures(json_t *mistakes, json_t *symptoms,
     const json_t *loss;
     for (size_t i = 0; (loss = member_at(report, "losses", i)) != NULL; i++) {
         json_t *trouble =
-            kind_of(loss)
-                ? json_object_get(mistakes, kind_of(loss))
-                : json_object_get(symptoms, member_text(loss, "code"));
+            kind_of(loss) ? json_object_get(mistakes, kind_of(loss))
+                          : json_object_get(symptoms, code_of(loss, report));
         member_set_number(trouble, "points",
                           member_number(trouble, "points") +
                               member_number(loss, "points_lost"));

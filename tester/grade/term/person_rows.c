@@ -59,7 +59,7 @@ static json_t *summary_for(const struct batch *batch, size_t number)
 }
 
 /* With these two, the columns of a row add up to its score. */
-static void add_remainders(json_t *row, double max_score)
+static void add_remainders(json_t *row)
 {
     const json_t *part;
     double of_tests = 0, score = member_number(row, "score");
@@ -74,16 +74,6 @@ static void add_remainders(json_t *row, double max_score)
     member_set_number(row, "adjustment",
                       points_rounded(uncorrected - of_tests));
     member_set_number(row, "corrections", points_rounded(score - uncorrected));
-
-    /* The note already has the reasons for corrections and for the cap. */
-    if (json_object_get(row, "points") &&
-        member_number(row, "points") != max_score) {
-        OWNED char *reason =
-            text_of("scaled from %.9g points, because some tests are "
-                    "not in the total",
-                    member_number(row, "points"));
-        summary_add_item(row, "note", reason);
-    }
 }
 
 /* `taken` is the set of the names so far, without case. */
@@ -145,7 +135,7 @@ static void add_person(struct batch *batch, size_t number,
     }
     if (json_object_get(row, "score")) {
         result->score = result->told = member_number(row, "score");
-        add_remainders(row, member_number(batch->class, "max_score"));
+        add_remainders(row);
     }
     result->is_excused = gradebook_note_excuse(&batch->records->book, person);
 

@@ -106,6 +106,14 @@ const char *key_headline(const struct failure_key *key)
     return key->may_mislead ? "" : key->detail;
 }
 
+void key_print_ending(const struct failure_key *key, sim_ns now, FILE *to)
+{
+    const char *detail = key_headline(key);
+    bool is_function = strncmp(detail, "in ", strlen("in ")) == 0;
+    fprintf(to, "%s%s%s at %.3f s\n", detail[0] ? " " : "", detail,
+            is_function ? "()" : "", (double)now / 1e9);
+}
+
 bool key_is_own_demand(const struct failure_key *key)
 {
     return rule_is(rule_of(key->kind, key->rule), OWN_DEMAND);

@@ -3,6 +3,8 @@
 #ifndef TESTER_DEBUG_SHRINK_KEY_H
 #define TESTER_DEBUG_SHRINK_KEY_H
 
+#include <stdio.h>
+
 #include "tester/cluster/harness/verdict.h"
 
 enum { KEY_REASON_BYTES = 200 };
@@ -24,6 +26,9 @@ struct failure_key {
 
 /* The detail, borrowed from the key; "" if it may mislead. */
 const char *key_headline(const struct failure_key *key);
+
+/* End a heading with that detail and the time: " in f() at 1.250 s". */
+void key_print_ending(const struct failure_key *key, sim_ns now, FILE *to);
 
 /* Does the key of this verdict need its texts from explain()? */
 bool key_needs_places(const struct verdict *verdict);

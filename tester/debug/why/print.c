@@ -39,13 +39,12 @@ static void print_heading(const struct evidence *evidence, FILE *to)
 {
     const struct verdict *verdict = &evidence->verdict;
     struct failure_key key = key_of(verdict);
-    const char *detail = key_headline(&key);
 
     if (evidence->steps.count > 0) {
         fputs("fails, and so does this shorter run:\n", to);
     } else {
-        fprintf(to, "%s%s%s at %.3f s\n", verdict_text(key.kind),
-                detail[0] ? " " : "", detail, (double)verdict->run.now / 1e9);
+        fputs(verdict_text(key.kind), to);
+        key_print_ending(&key, verdict->run.now, to);
     }
 }
 

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 static void (*assert_hook)(const char *message);
 static const char *last_reason;
@@ -34,11 +35,17 @@ static _Noreturn void fail(const char *message, const char *reason)
     abort();
 }
 
+/* raftlab compiles a solution by its absolute path, which would fill the line. */
+static const char *shortened(const char *file)
+{
+    return file[0] == '/' ? strrchr(file, '/') + 1 : file;
+}
+
 void lab_assert_failed(const char *fact, const char *file, int line,
                        const char *function)
 {
     char message[512];
-    snprintf(message, sizeof(message), "%s:%d: %s: assertion failed: %s", file,
+    snprintf(message, sizeof(message), "%s:%d: %s: assertion failed: %s", shortened(file),
              line, function, fact);
     fail(message, fact);
 }
@@ -52,7 +59,7 @@ void lab_bug(const char *file, int line, const char *function,
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    snprintf(message, sizeof(message), "%s:%d: %s: %s", file, line, function,
+    snprintf(message, sizeof(message), "%s:%d: %s: %s", shortened(file), line, function,
              text);
     fail(message, text);
 }

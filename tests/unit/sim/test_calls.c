@@ -132,9 +132,9 @@ static const struct {
     {SIM_EXITED, "_Exit(3)"},
     {SIM_EXITED, "quick_exit(3)"},
     {SIM_CRASHED, "abort()"},
-    {SIM_CRASHED, "assertion failed: fact, in function at file:3"},
-    {SIM_CRASHED, "assertion failed: fact, in ? at file:3"},
-    {SIM_CRASHED, "assertion failed: errno 5, in function at file:3"},
+    {SIM_CRASHED, "assertion failed: fact, in function (file:3)"},
+    {SIM_CRASHED, "assertion failed: fact, in ? (file:3)"},
+    {SIM_CRASHED, "assertion failed: errno 5, in function (file:3)"},
     {SIM_MISUSE, "only SYS_gettid and SYS_futex are simulated"},
     {SIM_CRASHED, "beyond the end of one of its local arrays"},
 };

@@ -2,6 +2,8 @@
  * Layer: tester/debug/variables. See code_map.h. */
 #include "tester/debug/variables/code_map.h"
 
+#include "tester/util/clean_text.h"
+
 void code_map_check(struct code_map *map)
 {
     if (map->file_count > CODE_FILES || map->function_count > CODE_FUNCTIONS ||
@@ -9,7 +11,7 @@ void code_map_check(struct code_map *map)
         map->file_count = map->function_count = map->row_count = 0;
     }
     for (uint32_t i = 0; i < map->file_count; i++) {
-        journal_make_printable(map->files[i], sizeof(map->files[i]));
+        clean_line(map->files[i], sizeof(map->files[i]));
     }
     for (uint32_t i = 0; i < map->function_count; i++) {
         journal_make_printable(map->functions[i], sizeof(map->functions[i]));

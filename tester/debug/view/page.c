@@ -7,8 +7,10 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/owned.h"
 #include "lincheck/explain.h"
 #include "tester/cluster/scenario/format/scenario.h"
+#include "tester/cluster/tape/settings_table.h"
 #include "tester/debug/variables/views.h"
 #include "tester/debug/view/facts.h"
 #include "tester/debug/view/quote.h"
@@ -89,6 +91,10 @@ static struct opening opening_of(const struct page_run *run)
         return (struct opening){.sentence = run->explanation.sentence,
                                 .ns = run->explanation.at};
     }
+    if (!opening.kind && found && found->access_rule[0] != '\0') {
+        return (struct opening){.sentence = found->also_found,
+                                .ns = found->access_at};
+    }
     if (!opening.kind) {
         return (struct opening){.sentence = run->mark, .ns = run->mark_ns};
     }
@@ -145,6 +151,24 @@ static void write_explanation(const struct page_explanation *explanation,
     }
 }
 
+/* The options with which a changed scenario runs as this one has. */
+static void write_options(const struct tape_head *head, FILE *to)
+{
+    struct run_settings settings = {.race = head->race,
+                                    .state_warns = head->state_warns};
+    json_auto_t *stored =
+        head->settings ? json_loads(head->settings, 0, NULL) : NULL;
+
+    /* Before version 0.7, a tape had only the single fields. */
+    policy_named(head->policy ? head->policy : "", &settings.policy);
+    settings_read(stored, &settings);
+    settings.branch = NULL; /* it belongs to the unchanged steps */
+
+    OWNED char *options =
+        settings_options(settings, (struct run_settings){}, ' ');
+    quote_member("options", options, TEXT_MOST, to);
+}
+
 static void write_head(const struct page *page, const struct page_run *run,
                        FILE *to)
 {
@@ -180,6 +204,9 @@ static void write_head(const struct page *page, const struct page_run *run,
     }
     if (run->shrink) {
         quote_member("shrink", run->shrink, TEXT_MOST, to);
+    }
+    if (page->program) {
+        write_options(head, to);
     }
     write_scenario(head->scenario, to);
 }

@@ -68,6 +68,34 @@ a_case_has_the_explanation_and_no_path_of_the_grader() {
     holds 'the second picture of a mistake costs no explanation' test -z "$(member case-TestBackup2B.html passages)"
 }
 
+a_shrunk_run_keeps_its_options_and_names_no_seed_of_its_own() {
+    needs chromium 'the page of a shrunk run' || return
+    plant 14 raft.c
+    shows 1 '^picture: ' shrink TestFailAgree2B --seed 5000000003 --impl raft.c --lab-state=warn -o shrunk.json
+    echo "<script>$(cat "$root/tests/support/page_check.js")</script>" >>shrunk.html
+
+    "$root/tools/browser.sh" --enable-logging=stderr --dump-dom "file://$case_folder/shrunk.html" 2>&1 | grep -o '"@shrunk .*' >"$out"
+    has 'head: TestFailAgree2B, shrunk run: '
+    has 'what if: .* run what-if.json .*--lab-state=warn'
+}
+
+a_picture_opens_at_a_bad_access() {
+    sed '/^static void \*ask_for_vote/,/^}/{/free(call)/d; s/if (ok) {/free(call); &/}' "$root/tests/plugins/compact/raft.c" >Zoë.c
+    shows 1 '^ +in ask_for_vote\(\), Zoë\.c:$' why TestInitialElection2A --seed 1 --impl Zoë.c -o why.html
+    expect 0 'a block .* that was freed' member why.html mark
+    holds 'that is long before the end' test "$(member why.html mark_at)" -lt 5000000
+}
+
+a_crash_names_its_function_and_only_the_name_of_its_file() {
+    local check
+    for check in assert LAB_ASSERT; do
+        sed "1i #include <assert.h>
+            s/\bentry_at\b/at/; /^static struct entry \*at(/{n; s/\$/ $check(index < 1);/}" "$root/tests/plugins/compact/raft.c" >raft.c
+        shows 1 ': crash in at\(\) at [0-9]' why TestBasicAgree2B --seed 1 --impl raft.c -o why.html
+        has_no "in at at|$case_folder/raft.c"
+    done
+}
+
 a_test_without_pictures_reveals_none() {
     thorough || return
     plant 14 raft.c

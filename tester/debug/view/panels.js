@@ -4,14 +4,13 @@ const STORY_LINES = 100; // before the cursor, and behind it
 
 // A tape may come from anywhere, and readers paste these commands.
 function shellWord(text) {
-    return /^[\w./-]+$/.test(text) ? text
+    return /^[\w./=-]+$/.test(text) ? text
         : `'${text.replace(/[\0-\x1f]/g, ' ').replaceAll("'", "'\\''")}'`;
 }
 
 function commandLine(run, command, name) {
-    return [run.program, command, name, '--seed', run.seed,
-            ...run.policy === 'random' ? [] : ['--policy', run.policy],
-            ...run.race ? ['--race'] : [], ...run.impl_path ? ['--impl', run.impl_path] : []].map(shellWord).join(' ');
+    return [run.program, command, name, '--seed', run.seed, ...run.options.split(' ').filter(Boolean),
+            ...run.impl_path ? ['--impl', run.impl_path] : []].map(shellWord).join(' ');
 }
 
 function leftOutText(run) {

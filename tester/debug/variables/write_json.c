@@ -35,7 +35,7 @@ static void quote(const char *text, FILE *to)
 {
     putc('"', to);
     for (; *text != '\0'; text++) {
-        if (strchr("\"\\<", *text)) {
+        if (strchr("\"\\<\t", *text)) {
             fprintf(to, "\\u%04x", *text);
         } else {
             putc(*text, to);

@@ -3,7 +3,6 @@
 #include "tester/grade/budget.h"
 
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -72,79 +71,6 @@ static double ended_cpu_s(void)
            (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
-struct process {
-    long pid, parent;
-    double cpu_s; /* with that of the children it has waited for */
-    bool asleep;
-};
-
-/* The fields are numbered as in proc_pid_stat(5). The second is a name that may
- * contain any character. */
-static bool read_process(long pid, struct process *process)
-{
-    enum { PARENT = 4, UTIME = 14, CSTIME = 17 };
-    char text[512];
-    snprintf(text, sizeof(text), "/proc/%ld/stat", pid);
-    FILE *file = fopen(text, "re");
-    if (!file) {
-        return false;
-    }
-    text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
-    fclose(file);
-    char *at = strrchr(text, ')');
-    if (!at || strlen(at) < 3) {
-        return false;
-    }
-    *process = (struct process){pid, .asleep = at[2] == 'S' || at[2] == 'Z'};
-    at += 3;
-    for (int field = PARENT; field <= CSTIME; field++) {
-        long value = strtol(at, &at, 10);
-        if (field == PARENT) {
-            process->parent = value;
-        } else if (field >= UTIME) {
-            process->cpu_s += (double)value / (double)sysconf(_SC_CLK_TCK);
-        }
-    }
-    return true;
-}
-
-/* Return the sum of a process and its descendants. */
-static struct process tree_of(pid_t root)
-{
-    struct pids pids = {NULL, 0};
-    if (pids_have_children()) {
-        pids_add(&pids, root);
-        pids_add_descendants(&pids);
-    } else {
-        pids_add_all(&pids);
-    }
-
-    struct process *all = lab_xcalloc(pids.count + 1, sizeof(*all));
-    size_t count = 0, members = 0;
-    for (size_t i = 0; i < pids.count; i++) {
-        count += read_process(pids.at[i], &all[count]);
-    }
-    free(pids.at);
-
-    /* Move the members to the front: the root, then the children of each. */
-    struct process sum = {.asleep = true};
-    for (size_t next = 0; next <= members; next++) {
-        for (size_t i = members; i < count; i++) {
-            struct process process = all[i];
-            if (next ? process.parent == all[next - 1].pid
-                     : process.pid == root) {
-                all[i] = all[members];
-                all[members++] = process;
-                sum.cpu_s += process.cpu_s;
-                sum.asleep &= process.asleep;
-            }
-        }
-    }
-    free(all);
-    sum.asleep &= members > 0;
-    return sum;
-}
-
 /* ---- The budget ----------------------------------------------------------*/
 
 struct budget budget_begin(double seconds)
@@ -193,7 +119,7 @@ bool budget_affords(struct budget *budget, double cost_ms)
 
 static double unrecorded_ms(const struct budget *budget, pid_t worker)
 {
-    return used_ms(budget, worker ? tree_of(worker).cpu_s : 0) -
+    return used_ms(budget, worker ? process_tree(worker).cpu_s : 0) -
            budget->recorded_ms;
 }
 
@@ -252,9 +178,9 @@ bool budget_is_spent(struct budget *budget)
 
 bool budget_look(struct budget *budget, pid_t worker)
 {
-    struct process tree = tree_of(worker);
+    struct process tree = process_tree(worker);
     /* One reading may miss a process that wakes another and falls asleep. */
-    if (tree.asleep && tree_of(worker).asleep) {
+    if (tree.asleep && process_tree(worker).asleep) {
         budget->asleep_s += BUDGET_LOOK_MS / 1e3;
     }
     return check(budget, tree.cpu_s);

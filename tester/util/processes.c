@@ -5,6 +5,7 @@
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
@@ -79,4 +80,70 @@ void pids_add_descendants(struct pids *pids)
 void pids_add_all(struct pids *pids)
 {
     add_numbered_entries(pids, "/proc");
+}
+
+/* The fields are numbered as in proc_pid_stat(5). The second is a name that may
+ * contain any character. */
+static bool read_process(long pid, struct process *process)
+{
+    enum { PARENT = 4, UTIME = 14, CSTIME = 17 };
+    char text[512];
+    snprintf(text, sizeof(text), "/proc/%ld/stat", pid);
+    FILE *file = fopen(text, "re");
+    if (!file) {
+        return false;
+    }
+    text[fread(text, 1, sizeof(text) - 1, file)] = '\0';
+    fclose(file);
+    char *at = strrchr(text, ')');
+    if (!at || strlen(at) < 3) {
+        return false;
+    }
+    *process = (struct process){pid, .asleep = at[2] == 'S' || at[2] == 'Z'};
+    at += 3;
+    for (int field = PARENT; field <= CSTIME; field++) {
+        long value = strtol(at, &at, 10);
+        if (field == PARENT) {
+            process->parent = value;
+        } else if (field >= UTIME) {
+            process->cpu_s += (double)value / (double)sysconf(_SC_CLK_TCK);
+        }
+    }
+    return true;
+}
+
+struct process process_tree(pid_t root)
+{
+    struct pids pids = {NULL, 0};
+    if (pids_have_children()) {
+        pids_add(&pids, root);
+        pids_add_descendants(&pids);
+    } else {
+        pids_add_all(&pids);
+    }
+
+    struct process *all = lab_xcalloc(pids.count + 1, sizeof(*all));
+    size_t count = 0, members = 0;
+    for (size_t i = 0; i < pids.count; i++) {
+        count += read_process(pids.at[i], &all[count]);
+    }
+    free(pids.at);
+
+    /* Move the members to the front: the root, then the children of each. */
+    struct process sum = {.asleep = true};
+    for (size_t next = 0; next <= members; next++) {
+        for (size_t i = members; i < count; i++) {
+            struct process process = all[i];
+            if (next ? process.parent == all[next - 1].pid
+                     : process.pid == root) {
+                all[i] = all[members];
+                all[members++] = process;
+                sum.cpu_s += process.cpu_s;
+                sum.asleep &= process.asleep;
+            }
+        }
+    }
+    free(all);
+    sum.asleep &= members > 0;
+    return sum;
 }

@@ -28,4 +28,13 @@ void pids_add_descendants(struct pids *pids);
 /* Add every process, which takes long on a busy machine. */
 void pids_add_all(struct pids *pids);
 
+struct process {
+    long pid, parent;
+    double cpu_s; /* with that of the children it has waited for */
+    bool asleep;
+};
+
+/* Return the sum of a process and its descendants. */
+struct process process_tree(pid_t root);
+
 #endif

@@ -175,7 +175,8 @@ const struct option_row suite_options[] = OPT_LIST(
 
 const struct option_row story_options[] =
     OPT_LIST(OPT_SECONDS("--seconds", search.seconds,
-                         "stop after S real seconds (default 30)"),
+                         "stop after S real seconds (default: a fixed amount "
+                         "of work, whatever the machine's load)"),
              OPT_ALSO(branch_option), OPT_ALSO(lines_option),
              OPT_ALSO(jobs_option), OPT_ALSO(run_options));
 

@@ -22,7 +22,9 @@ void failing_run_expose(struct options *options,
 bool failing_run_stem(const char *path, const char *ending,
                       char stem[PATH_MAX]);
 
-int failing_run_seconds(const struct options *options);
+/* Choose what interrupt_clock_s() counts, and return the command's limit: the
+ * real time of --seconds, or else so much CPU time. */
+int failing_run_limit(const struct options *options, int cpu_s);
 
 /* Record the run, print its failure, shrink it, and draw the picture. Returns
  * the exit status. */

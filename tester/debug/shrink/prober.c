@@ -10,7 +10,7 @@
 #include "tester/cluster/tape/write.h"
 #include "tester/run/process/explain.h"
 #include "tester/run/report/rules.h"
-#include "tester/util/wall_clock.h"
+#include "tester/run/setup/interrupt.h"
 
 enum {
     PROCESS_WORK = 10000, /* a process costs about as much as so many steps */
@@ -33,7 +33,8 @@ int failing_by_work(const void *a, const void *b)
 
 void prober_open(struct prober *prober, double seconds)
 {
-    prober->deadline_s = wall_s() + seconds;
+    prober->deadline_s = interrupt_clock_s() + seconds;
+    prober->allowance = INT64_MAX;
     prober->explainer = explainer_new();
 }
 
@@ -44,9 +45,8 @@ void prober_close(struct prober *prober)
 
 bool prober_spent(const struct prober *prober)
 {
-    return (prober->is_hurried && prober->allowance <= 0) ||
-           prober->work <= 0 || prober->late || prober->error != 0 ||
-           *prober->interrupted;
+    return prober->allowance <= 0 || prober->work <= 0 || prober->late ||
+           prober->error != 0 || *prober->interrupted;
 }
 
 /* ---- Batches ------------------------------------------------------------*/
@@ -139,11 +139,12 @@ static bool job_done(const struct runner_job *job,
 static void watch_time(void *context)
 {
     struct batch *batch = context;
-    double over_s = wall_s() - batch->prober->deadline_s;
+    double now_s = interrupt_clock_s();
+    double over_s = now_s - batch->prober->deadline_s;
     bool late = batch->changes ? over_s > 0
                                : batch->count > 1 && over_s > seeds_grace_s;
     if (batch->subject.test && batch->jobs[0].run.tape_fd == 0 && over_s > 0 &&
-        wall_s() - batch->began_s > probe_grace_s) {
+        now_s - batch->began_s > probe_grace_s) {
         late = batch->prober->gave_up = true;
     }
     batch->prober->late |= late;
@@ -163,7 +164,7 @@ static void run_batch(struct batch *batch)
         .stop = &batch->stop,
     };
     batch->hit = batch->count;
-    batch->began_s = wall_s();
+    batch->began_s = interrupt_clock_s();
     if (runner_run(&options, batch->jobs, batch->count, job_done, batch) !=
         LAB_OK) {
         prober->error = errno;
@@ -236,7 +237,8 @@ uint32_t probe_from(struct prober *prober, struct subject subject,
 bool probe_overtime(struct prober *prober, struct subject subject,
                     uint64_t first, int seeds, uint32_t *hits)
 {
-    double deadline_s = prober->deadline_s, extended_s = wall_s() + overtime_s;
+    double deadline_s = prober->deadline_s;
+    double extended_s = interrupt_clock_s() + overtime_s;
     bool was_late = prober->late;
     prober->deadline_s = deadline_s > extended_s ? deadline_s : extended_s;
     prober->late = false;

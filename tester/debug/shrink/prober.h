@@ -50,6 +50,7 @@ struct prober {
     int parallel;
     const volatile sig_atomic_t *interrupted;
     bool is_hurried;     /* one short story will do, however often it fails */
+    bool is_bounded;     /* all passes together have a budget, as in a hurry */
     bool shows_progress; /* on standard error */
     bool any_test;       /* a scenario may be like another test of the lab */
     /* Borrowed: the runs that a hunt has seen fail in this way, by work. With
@@ -62,9 +63,10 @@ struct prober {
     bool any_wrong_answer; /* counts as the key, which is one */
     uint64_t runs;         /* so far */
     int64_t work;          /* the budget that is left, in scheduling steps */
-    int64_t allowance;     /* of a hurried one, over all passes and forks */
+    int64_t allowance;     /* likewise, over all passes and forks */
     double deadline_s;
-    bool late;    /* the deadline has cut something short */
+    bool late;         /* the deadline has cut something short */
+    bool is_exhausted; /* the allowance of a bounded one has run out */
     bool gave_up; /* on a run, so that `verdict` is not that of the last one */
     int error;    /* errno: a process or a tape could not be made */
     struct explainer *explainer;
@@ -72,7 +74,7 @@ struct prober {
     int64_t works[PROBE_BATCH]; /* of each run of the last batch */
 };
 
-/* Begin, with so much wall time; and end. */
+/* Begin, with so many seconds of interrupt_clock_s(); and end. */
 void prober_open(struct prober *prober, double seconds);
 void prober_close(struct prober *prober);
 

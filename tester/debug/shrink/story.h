@@ -40,7 +40,8 @@ struct story {
 /* Functions that return false have printed a line that says why. */
 
 /* Record the run of options->seed; prober.verdict is its verdict. No candidate
- * is tried after so many seconds. Close the story in any case. */
+ * is tried after so many seconds of interrupt_clock_s(). Close the story in any
+ * case. */
 bool story_open(struct story *story, const struct options *options,
                 const struct implementation *impl, const struct lab_test *test,
                 double seconds);

@@ -28,7 +28,7 @@ struct why_request {
     const char *code_lines; /* from code_ran_lines() */
     int server;             /* that the user asks about; -1: none */
     const char *stem;       /* of the picture's path */
-    double seconds;         /* of real time, for all runs together */
+    double seconds;         /* of interrupt_clock_s(), for all runs */
 };
 
 /* Large: not for the stack. A process has one at a time. What could not be

@@ -413,6 +413,10 @@ void evidence_explain(const struct evidence *evidence, size_t width,
     print_failure_and_mistakes(evidence, width,
                                passage_begin(to, PASSAGE_FAILURE));
     print_faults(evidence, passage_begin(to, PASSAGE_PROSE));
+    if (evidence->is_late && evidence->request.options->graded) {
+        fputs("time ran out, so this explanation is incomplete\n",
+              passage_begin(to, PASSAGE_PROSE));
+    }
 
     size_t used = terminal_rows(title, width) + terminal_rows(ending, width) +
                   terminal_rows(passages_text(to), width);

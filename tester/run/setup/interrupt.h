@@ -1,4 +1,4 @@
-/* interrupt.h - Ctrl-C.
+/* interrupt.h - Ctrl-C, and limits on time.
  * Layer: tester/run/setup. */
 #ifndef TESTER_RUN_SETUP_INTERRUPT_H
 #define TESTER_RUN_SETUP_INTERRUPT_H
@@ -10,7 +10,17 @@
  * program without leaving files behind. May be called again. */
 const volatile sig_atomic_t *interrupt_watch(void);
 
-/* Set that flag to SIGALRM after so many real seconds, unless it is set. */
+/* The clock of all limits, in seconds. It shows real time at first. */
+double interrupt_clock_s(void);
+
+/* From now on, that clock shows the CPU time of this process and its
+ * descendants, so a busy machine reaches no limit sooner. It never gets ahead
+ * of real time, since runs in parallel use CPU time for results that are
+ * discarded. Call it before any limit is set. */
+void interrupt_count_cpu(void);
+
+/* Set that flag to SIGALRM after so many seconds of that clock, unless it is
+ * set. */
 void interrupt_after(double seconds);
 
 /* Stop that timer, and clear the flag if the timer has set it. */

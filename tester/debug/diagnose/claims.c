@@ -141,9 +141,11 @@ struct sighting sight(const struct witness *w, int server, uint64_t number)
 void note_sightings(struct witness *w, const struct lab_state_report *report)
 {
     struct seen *seen = &w->servers[report->server];
+    bool is_first = seen->overreach.number <= seen->may_commit;
     if (report->commit_index > seen->may_commit &&
-        seen->overreach.number <= seen->may_commit) {
-        seen->overreach = sight(w, report->server, report->commit_index);
+        (is_first || report->commit_index > seen->last_overreach.number)) {
+        seen->last_overreach = sight(w, report->server, report->commit_index);
+        seen->overreach = is_first ? seen->last_overreach : seen->overreach;
     }
     if (report->role == LAB_LEADER && report->term != seen->election.number) {
         seen->election = sight(w, report->server, report->term);

@@ -218,9 +218,11 @@ static bool knows_commits(const struct witness *w, int server)
 static void move_to_report(const struct witness *w, struct claim *made,
                            uint64_t index)
 {
-    const struct sighting *overreach = &w->servers[made->server].overreach;
-    if (overreach->number >= index) {
-        move_forbidden_step(made, overreach);
+    const struct seen *seen = &w->servers[made->server];
+    if (seen->overreach.number >= index) {
+        move_forbidden_step(made, &seen->overreach);
+    } else if (seen->last_overreach.number >= index) {
+        move_forbidden_step(made, &seen->last_overreach);
     }
 }
 

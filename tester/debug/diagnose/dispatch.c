@@ -261,7 +261,8 @@ static void begin_life(struct witness *w, int server)
     seen->delivered = seen->disk.base;
     seen->has_delivered = false;
     seen->behind_since = 0;
-    seen->overreach.number = seen->undelivered.index = 0;
+    seen->overreach.number = seen->last_overreach.number = 0;
+    seen->undelivered.index = 0;
     seen->reported = seen->has_spoken = seen->has_led = false;
     w->starting -= seen->starting;
     seen->handlers = seen->starting = 0;

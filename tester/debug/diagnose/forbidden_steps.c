@@ -3,6 +3,7 @@
 #include "tester/debug/diagnose/forbidden_steps.h"
 
 #include <stdcountof.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/assert.h"
@@ -13,10 +14,16 @@
  * stay. */
 enum { STEPS_MAX = 512 };
 
+struct message {
+    uint64_t call; /* 0: none */
+    bool is_reply;
+};
+
 struct forbidden_step {
     struct claim claim;
     struct risk risk;
     bool is_unsaved;
+    struct message awaited; /* the step does no harm until this arrives */
 };
 
 /* What an event or a failure is about. */
@@ -33,12 +40,19 @@ static struct {
     struct matter checked; /* the last event that the oracle has checked, */
     uint64_t checked_step; /* and its scheduling step */
     bool has_failed, is_by_event; /* that event has broken the rule */
+    struct matter named;          /* by the sentence of the failure */
+    struct message sending;       /* by the event that is being heard */
 } run;
+
+static bool is_empty(struct range range)
+{
+    return range.first > range.last;
+}
 
 static bool overlap(struct range one, struct range other)
 {
-    return one.first <= one.last && other.first <= other.last &&
-           one.first <= other.last && other.first <= one.last;
+    return !is_empty(one) && !is_empty(other) && one.first <= other.last &&
+           other.first <= one.last;
 }
 
 static void lower_to(uint64_t *number, uint64_t to)
@@ -76,7 +90,8 @@ static bool is_known(const struct forbidden_step *forbidden)
         const struct forbidden_step *old = &run.steps[i];
         if (old->claim.check == forbidden->claim.check &&
             old->claim.server == forbidden->claim.server &&
-            old->is_unsaved == forbidden->is_unsaved) {
+            old->is_unsaved == forbidden->is_unsaved &&
+            old->awaited.call == 0) {
             return old->risk.kind == forbidden->risk.kind &&
                    old->risk.terms.first <= forbidden->risk.terms.first &&
                    old->risk.terms.last >= forbidden->risk.terms.last &&
@@ -87,6 +102,35 @@ static bool is_known(const struct forbidden_step *forbidden)
     return false;
 }
 
+/* Is the message itself at fault, rather than a sign of what its sender has
+ * done? A commit that the sender acts on is seen again when it does. */
+static bool lies_in_message(const struct forbidden_step *forbidden)
+{
+    enum mistake kind = forbidden->claim.kind;
+    return kind == WRONG_APPEND_SENT || kind == WRONG_SNAPSHOT_SENT ||
+           kind == WRONG_VOTE_REQUEST || kind == WRONG_TERM_SENT ||
+           forbidden->risk.kind == RISKS_COMMIT;
+}
+
+/* Old messages that have not arrived go first, since a partition may swallow
+ * hundreds. */
+static void make_room(void)
+{
+    size_t kept = 1;
+    for (size_t i = 1; i < STEPS_MAX; i++) {
+        if (i >= STEPS_MAX / 2 || run.steps[i].awaited.call == 0) {
+            run.steps[kept++] = run.steps[i];
+        }
+    }
+
+    run.count = kept;
+    if (run.count == STEPS_MAX) {
+        memmove(run.steps + STEPS_MAX / 4, run.steps + STEPS_MAX / 2,
+                STEPS_MAX / 2 * sizeof(*run.steps));
+        run.count -= STEPS_MAX / 4;
+    }
+}
+
 static struct claim *add(const struct witness *w,
                          struct forbidden_step forbidden)
 {
@@ -95,14 +139,15 @@ static struct claim *add(const struct witness *w,
         run.steps = lab_xcalloc(STEPS_MAX, sizeof(*run.steps));
     }
     if (run.count == STEPS_MAX) {
-        memmove(run.steps + STEPS_MAX / 4, run.steps + STEPS_MAX / 2,
-                STEPS_MAX / 2 * sizeof(*run.steps));
-        run.count -= STEPS_MAX / 4;
+        make_room();
     }
 
     struct forbidden_step *added = &run.steps[run.count];
     *added = forbidden;
     added->risk = bounded(w, forbidden.claim.server, forbidden.risk);
+    if (lies_in_message(added)) {
+        added->awaited = run.sending;
+    }
     if (!is_known(added)) {
         run.count++;
     }
@@ -123,10 +168,50 @@ void forbidden_steps_add_unsaved(const struct witness *w,
 
 /* ---- What the failure is about -------------------------------------------*/
 
+static void see_arrival(struct message message)
+{
+    for (size_t i = 0; i < run.count; i++) {
+        struct message *awaited = &run.steps[i].awaited;
+        if (awaited->call == message.call &&
+            awaited->is_reply == message.is_reply) {
+            awaited->call = 0;
+        }
+    }
+}
+
+static void hear_message(const struct labrpc_event *rpc)
+{
+    if (rpc->what == LABRPC_SENT || rpc->what == LABRPC_ANSWERED) {
+        run.sending = (struct message){rpc->call, rpc->what == LABRPC_ANSWERED};
+    } else if (rpc->what == LABRPC_DELIVERED || rpc->what == LABRPC_RETURNED) {
+        see_arrival((struct message){rpc->call, rpc->what == LABRPC_RETURNED});
+    }
+}
+
+/* From the lowest to the highest number after a word, in the first line. */
+static struct range numbers_after(const char *word, const char *sentence)
+{
+    const char *end = sentence + strcspn(sentence, "\n");
+    struct range range = {SO_FAR, 0};
+
+    /* lint: sentence the mistake must concern what the reader is told */
+    for (const char *at = sentence; (at = strstr(at, word)) && at < end;) {
+        at += strlen(word);
+        if (*at >= '0' && *at <= '9') {
+            uint64_t number = strtoull(at, NULL, 10);
+            lower_to(&range.first, number);
+            raise_to(&range.last, number);
+        }
+    }
+    return range;
+}
+
 /* The oracle checks an event in the step in which listeners hear it. */
 void forbidden_steps_hear(const struct event *event)
 {
     struct matter matter = {event->server, NOTHING, NOTHING};
+    struct message last_sent = run.sending;
+    run.sending.call = 0;
     if (run.has_failed) {
         return;
     }
@@ -134,6 +219,17 @@ void forbidden_steps_hear(const struct event *event)
     if (event->kind == EVENT_FAIL) {
         run.has_failed = true;
         run.is_by_event = run.checked_step == sim_probe_steps();
+        run.named.terms = numbers_after("term ", event->fail.sentence);
+        run.named.entries = numbers_after("index ", event->fail.sentence);
+        /* A rule about what is sent fails before the message can arrive. */
+        if (rule_of(VERDICT_FAIL, event->fail.rule) ==
+            rule_built_in("only the leader of a term sends entries")) {
+            see_arrival(last_sent);
+        }
+        return;
+    }
+    if (event->kind == EVENT_RPC) {
+        hear_message(event->rpc);
         return;
     }
     if (event->kind == EVENT_APPLY) {
@@ -204,8 +300,9 @@ static struct matter unfinished_in_group(const struct witness *w, int server)
     return open;
 }
 
-/* A failure is about the event that has broken its rule. One without such an
- * event, like a timeout or a crash, is about all that was unfinished. */
+/* A breach of safety is about what it names, or else about the event that has
+ * broken its rule. Any other failure, like a timeout or a crash, is about all
+ * that was unfinished: one entry holds up all later ones. */
 static struct matter matter_of(const struct witness *w, const struct rule *rule,
                                int server)
 {
@@ -220,16 +317,24 @@ static struct matter matter_of(const struct witness *w, const struct rule *rule,
             return (struct matter){server, NOTHING, NOTHING};
         }
         matter.entries = run.checked.entries;
-        if (run.checked.terms.first <= run.checked.terms.last) {
+        if (!is_empty(run.checked.terms)) {
             matter.terms = run.checked.terms;
             raise_to(&matter.terms.last, w->servers[run.checked.server].term);
         }
     } else if (rule_is(rule, STUCK)) {
         lower_to(&matter.terms.first, history_of(w, server)->settled_term);
     }
+
+    bool is_named = run.has_failed && rule_is(rule, SAFETY);
     if (is_about_leaders(rule)) {
+        if (is_named && !is_empty(run.named.terms)) {
+            matter.terms = run.named.terms;
+        }
         matter.entries = NOTHING;
         return matter;
+    }
+    if (is_named && !is_empty(run.named.entries)) {
+        matter.entries = run.named.entries;
     }
 
     /* Each term since an entry was submitted may have decided its fate. */
@@ -324,7 +429,8 @@ struct blame forbidden_steps_blame(const struct witness *w,
         first = earlier(first, &forbidden->claim);
         if (earlier(mistake, &forbidden->claim) != mistake &&
             (!broken ||
-             (is_about_raft(broken) && concerns(w, forbidden, broken)))) {
+             (forbidden->awaited.call == 0 && is_about_raft(broken) &&
+              concerns(w, forbidden, broken)))) {
             mistake = &forbidden->claim;
         }
     }

@@ -4,7 +4,7 @@
  * A solution may have several bugs, so a run's first forbidden step need not
  * have to do with its failure. Each forbidden step therefore says which terms
  * or entries it puts at risk. It counts as the mistake only if the failure is
- * about one of these. */
+ * about one of these. A wrong message counts only once it has arrived. */
 #ifndef TESTER_DEBUG_DIAGNOSE_FORBIDDEN_STEPS_H
 #define TESTER_DEBUG_DIAGNOSE_FORBIDDEN_STEPS_H
 

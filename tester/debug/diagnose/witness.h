@@ -173,8 +173,8 @@ struct seen {
     struct {
         uint64_t term, commit, agreed;
     } told; /* the most that requests of its latest leader have said */
-    struct sighting overreach; /* the first commit index above `may_commit` */
-    struct sighting election;  /* the latest term as leader */
+    struct sighting overreach, last_overreach; /* commits above `may_commit` */
+    struct sighting election;                  /* the latest term as leader */
     struct {
         uint64_t index;
         sim_ns at;

@@ -31,7 +31,8 @@ enum {
 void closing_print_next(struct options options, const struct lab_test *test,
                         const struct outcome *outcome)
 {
-    const struct failure *failure = outcome->failure;
+    const struct failure *failure =
+        outcome->kind == VERDICT_NOT_APPLICABLE ? NULL : outcome->failure;
     bool is_erratic = failure && failure->findings &&
                       failure->findings->is_erratic && !options.settings.race;
     const char *command =
@@ -113,12 +114,17 @@ static bool print_step(const struct suite *suite, const struct lab_test *test,
         return false;
     }
     OWNED char *lines = findings_text(&found.findings, "", 2);
+    bool has_passed = outcome->kind == VERDICT_PASS;
     print_heading(suite, test, outcome,
-                  "warning: it passed, but a server made a mistake",
+                  has_passed
+                      ? "warning: it passed, but a server made a mistake"
+                      : "warning: not applicable, and a server made a mistake",
                   rule->code);
     fputs(lines, stdout);
     print_step_place(&found.findings);
-    puts("  It did no harm in this run, but with other timing it can.");
+    if (has_passed) {
+        puts("  It did no harm in this run, but with other timing it can.");
+    }
     closing_print_next(options, test, outcome);
     last_failure_save(&options, test, outcome->seed, suite->impl.path,
                       rule->code);
@@ -127,7 +133,8 @@ static bool print_step(const struct suite *suite, const struct lab_test *test,
 
 /* The later tests of a part have the most faults, so they come first. False: no
  * step was found, and `unread` has the last findings that lack a check. */
-static bool check_passes(const struct suite *suite, struct findings *unread)
+static bool check_runs(const struct suite *suite, enum verdict_kind kind,
+                       struct findings *unread)
 {
     static struct diagnosis found;
     const struct results *results = &suite->results;
@@ -140,7 +147,7 @@ static bool check_passes(const struct suite *suite, struct findings *unread)
                             outcome->stats.rpc_bytes / BYTES_PER_STEP;
             bool is_heavy = work > HEAVY_WORK;
             work = is_heavy ? HEAVY_WORK : work;
-            if (outcome->kind != VERDICT_PASS || test->service || work > left) {
+            if (outcome->kind != kind || test->service || work > left) {
                 continue;
             }
             struct runner_job job = suite_job(suite, test, outcome);
@@ -157,6 +164,13 @@ static bool check_passes(const struct suite *suite, struct findings *unread)
         }
     }
     return false;
+}
+
+/* A mistake may be the very reason why a test could not set its stage. */
+bool closing_print_inapplicable(const struct suite *suite)
+{
+    struct findings unread;
+    return check_runs(suite, VERDICT_NOT_APPLICABLE, &unread);
 }
 
 bool outcome_has_printed(const struct outcome *outcome)
@@ -189,7 +203,8 @@ void closing_print(struct suite *suite)
     } else if (unsafe && is_screen) {
         print_unsafe(suite, test, unsafe, rows);
     } else if (!first && !unsafe && !suite->options->real &&
-               !check_passes(suite, &unread)) {
+               !closing_print_inapplicable(suite) &&
+               !check_runs(suite, VERDICT_PASS, &unread)) {
         unread.seen[0] = '\0';
         findings_shorten(&unread, UNREAD_LINES);
         OWNED char *lines = findings_text(&unread, "", 2);

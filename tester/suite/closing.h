@@ -7,9 +7,14 @@
 #include "tester/suite/suite.h"
 
 /* Print the one thing to look at next, in at most 20 lines: the first failure,
- * a safety rule that a passing run broke, a forbidden step in a passing run, or
- * the warnings. Only the step is new if the style has shown all failures. */
+ * a safety rule that a passing run broke, a forbidden step in a run that has
+ * not failed, or the warnings. Only the step is new if the style has shown all
+ * failures. */
 void closing_print(struct suite *suite);
+
+/* Print only a forbidden step of a run that was not applicable, which becomes
+ * the last failure. False: none was found. */
+bool closing_print_inapplicable(const struct suite *suite);
 
 /* Print the line "Next:", with the command that explains an outcome. `options`
  * are those with which the run fails. */

@@ -152,6 +152,8 @@ static void find_failure(struct suite *suite)
     }
     if (outcome && climbed->show) {
         climbed->show(suite);
+    } else if (!outcome && climbed->review) {
+        climbed->review(suite);
     }
 }
 

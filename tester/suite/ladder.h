@@ -43,6 +43,8 @@ struct ladder {
     /* Gets the suite of a step that has failed. Its failure is diagnosed, and
      * becomes the last failure. NULL: neither happens. */
     void (*show)(struct suite *suite);
+    /* Gets the suite of any other step. May be NULL. */
+    void (*review)(const struct suite *suite);
 };
 
 /* Run those tests of a step that have not been tried, until one fails. Prints

@@ -35,7 +35,8 @@ a_stopped_why_prints_the_same_screen() {
     kill -STOP $! && sleep 31 && kill -CONT $!
     wait $!
     shows 1 '^a hint' why "${stuck[@]}" --seconds 3600
-    holds 'the screens are equal' cmp stopped "$out"
+    cp "$out" unstopped
+    holds 'the screens are equal' cmp stopped unstopped
 }
 
 # The build with lines never ends, and the signal stands for the limit. A grade starts `why` as this task.

@@ -24,7 +24,9 @@ START_TEST(a_child_that_still_runs_uses_it_up)
     interrupt_after(0.1);
     pid_t child = child_start(SIGKILL);
     ck_assert_int_ge(child, 0);
-    while (child == 0) {
+    if (child == 0) {
+        for (;;) {
+        }
     }
 
     while (*interrupt_watch() != SIGALRM) {

@@ -63,4 +63,12 @@ hints_take_no_fact_from_the_page() {
     holds 'the page keeps the write' grep -qF 'match_index from 0 to 4' why.html
 }
 
+# No short scenario reaches this crash, so the search goes on until the budget ends it.
+shrink_ends_when_its_steps_are_used_up() {
+    thorough || return
+    sed 's/^    reply->term = rf->saved.current_term;/& if (reply->term > 14 \&\& now_ms() > 3616000) abort();/' "$compact" >raft.c
+    shows 1 'effort ran out' shrink TestSwarmThree --seed 1 --impl raft.c
+    has_no 'time ran out'
+}
+
 run_cases "$@"

@@ -66,7 +66,8 @@ hints_take_no_fact_from_the_page() {
 # No short scenario reaches this crash, so the search goes on until the budget ends it.
 shrink_ends_when_its_steps_are_used_up() {
     thorough || return
-    sed 's/^    reply->term = rf->saved.current_term;/& if (reply->term > 14 \&\& now_ms() > 3616000) abort();/' "$compact" >raft.c
+    sed 's|^    reply->term = rf->saved.current_term;|& if (reply->term > 14 \&\& now_ms() == 3609143) abort();|' \
+        "$compact" >raft.c
     shows 1 'effort ran out' shrink TestSwarmThree --seed 1 --impl raft.c
     has_no 'time ran out'
 }

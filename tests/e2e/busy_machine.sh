@@ -66,9 +66,9 @@ hints_take_no_fact_from_the_page() {
 # No short scenario reaches this crash, so the search goes on until the budget ends it.
 shrink_ends_when_its_steps_are_used_up() {
     thorough || return
-    sed 's|^    reply->term = rf->saved.current_term;|& if (reply->term > 14 \&\& now_ms() == 3609143) abort();|' \
+    sed 's|^    reply->term = rf->saved.current_term;|& if (reply->term == 82 \&\& now_ms() == 3628996) abort();|' \
         "$compact" >raft.c
-    shows 1 'effort ran out' shrink TestSwarmThree --seed 1 --impl raft.c
+    shows 1 'effort ran out' shrink TestFigure8Unreliable2C --seed 1 --impl raft.c
     has_no 'time ran out'
 }
 

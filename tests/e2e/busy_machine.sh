@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.." || exit 2
 . tests/support/facts.sh
 compact=$PWD/tests/plugins/compact/raft.c
 stuck=(TestStrictSnapshotBelowLaterTerm --seed 1 --impl raft.c)
-helpers=(plant_wrong_match has_child_named exists_or_ended)
+helpers=(plant_wrong_match has_child_named assembles_or_ended exists_or_ended)
 
 before_each_case() { cd "$case_folder" || exit 2; }
 
@@ -21,8 +21,10 @@ has_child_named() {
         [ "$(ps -o comm= -p "$child")" != "$2" ] || return 0
         ! has_child_named "$child" "$2" || return 0
     done
-    ! kill -0 "$1" 2>/dev/null
+    return 1
 }
+
+assembles_or_ended() { has_child_named "$1" as || ! kill -0 "$1" 2>/dev/null; }
 
 exists_or_ended() { [ -e "$1" ] || ! kill -0 "$2" 2>/dev/null; }
 
@@ -48,7 +50,7 @@ a_picture_of_a_grade_says_that_it_was_cut() {
     cc "${flags[@]}" -w -O0 -o raft.so raft.c
 
     "$lab" grade-task why 0 TestFailNoAgree2B --seed 1 --impl ./raft.so --lines-impl raft.c >"$out" &
-    eventually has_child_named $! as
+    eventually assembles_or_ended $!
     kill -ALRM $!
     wait $!
     has '^time ran out'

@@ -195,8 +195,6 @@ void applies_see(struct witness *w, int server, const struct apply_msg *msg)
     seen->delivered = msg->index;
     seen->has_delivered = true;
     seen->snapshot_put = msg->is_snapshot ? seen->arrivals + 1 : 0;
-    if (w->sent_indexes == AGREES || w->indexes == AGREES) {
-        commits_see_delivery(w, server, msg->index);
-    }
+    commits_see_delivery(w, server, msg->index);
     check_command(w, server, msg);
 }

@@ -256,8 +256,12 @@ void commits_see_report(struct witness *w, int server)
 void commits_see_delivery(struct witness *w, int server, uint64_t index)
 {
     const struct seen *seen = &w->servers[server];
-    if (knows_commits(w, server) && index > seen->may_commit &&
+    if (!knows_commits(w, server) || index <= seen->may_commit) {
+        return;
+    }
 
+    forbidden_steps_confirm_commit(server, index);
+    if ((w->sent_indexes == AGREES || w->indexes == AGREES) &&
         (seen->reported ? index > seen->report.commit_index : !leads(seen))) {
         struct claim *made = forbidden_step(
             w, EARLY_DELIVERY, server, NULL,

@@ -103,7 +103,7 @@ static bool is_known(const struct forbidden_step *forbidden)
 }
 
 /* Is the message itself at fault, rather than a sign of what its sender has
- * done? A commit that the sender acts on is seen again when it does. */
+ * done? A commit may be either, until its sender acts on it. */
 static bool lies_in_message(const struct forbidden_step *forbidden)
 {
     enum mistake kind = forbidden->claim.kind;
@@ -164,6 +164,17 @@ void forbidden_steps_add_unsaved(const struct witness *w,
                                  const struct claim *claim, struct risk risk)
 {
     add(w, (struct forbidden_step){*claim, risk, .is_unsaved = true});
+}
+
+void forbidden_steps_confirm_commit(int server, uint64_t index)
+{
+    for (size_t i = 0; i < run.count; i++) {
+        struct forbidden_step *old = &run.steps[i];
+        if (old->risk.kind == RISKS_COMMIT && old->claim.server == server &&
+            old->risk.entries.last >= index) {
+            old->awaited.call = 0;
+        }
+    }
 }
 
 /* ---- What the failure is about -------------------------------------------*/

@@ -69,6 +69,10 @@ struct claim *forbidden_steps_add(const struct witness *w,
 void forbidden_steps_add_unsaved(const struct witness *w,
                                  const struct claim *claim, struct risk risk);
 
+/* The server has delivered an index that it may not commit. If a message has
+ * shown that commit, it now counts even if the message never arrives. */
+void forbidden_steps_confirm_commit(int server, uint64_t index);
+
 /* Call it for each event until the test's body ends. */
 void forbidden_steps_hear(const struct event *event);
 

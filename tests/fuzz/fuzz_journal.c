@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "tester/debug/follow/account.h"
+#include "tester/debug/follow/functions.h"
 #include "tester/debug/why/fit.h"
 #include "tester/util/terminal.h"
 
@@ -152,10 +153,19 @@ static void explain(const struct journal *trace, uint8_t choice)
     fit_print(&(struct remarks){.count = 0}, &(struct retold){NULL, 0},
               &explanation, (struct room){ROWS, WIDTH}, &passages);
     fputs(passages_text(&passages), output_open(&output));
-    passages_close(&passages);
     output_close(&output);
     LAB_ASSERT(terminal_rows(output.text, WIDTH) <= ROWS);
     free(output.text);
+
+    functions_list(&explanation, &sources);
+    listed_code_mark(&explanation.code, passages.quoted, passages.quoted_count);
+    listed_code_write(&explanation.code, output_open(&output));
+    output_close(&output);
+    LAB_ASSERT(!strchr(output.text, '<'));
+    free(output.text);
+
+    listed_code_release(&explanation.code);
+    passages_close(&passages);
     facts_close(&facts);
     source_lines_close(&sources);
 }

@@ -57,8 +57,8 @@ build/fuzz/fuzz_verdict: FUZZ_LIBS := -ljansson -ldw -lelf
 
 build/fuzz/fuzz_journal: $(call fuzzed,\
     $(patsubst %,tester/debug/variables/%.c,code_map find_log journal print_* write_json) \
-    $(patsubst %,tester/debug/follow/%.c,account causes changes excerpt explain* facts last_turns runs sources statements whereabouts) \
-    tester/debug/why/fit.c tester/debug/why/listing.c tester/debug/view/passages.c tester/debug/view/quote.c)
+    $(patsubst %,tester/debug/follow/%.c,account causes changes crash_values excerpt explain* facts functions last_turns nearness runs sources statements whereabouts) \
+    tester/debug/why/fit.c tester/debug/why/listing.c tester/debug/view/listed_code.c tester/debug/view/passages.c tester/debug/view/quote.c)
 build/fuzz/fuzz_journal: FUZZ_LIBS := -ljansson
 
 build/fuzz/fuzz_cluster_journal: $(call fuzzed,lib/hosts/cluster/journal_format.c)

@@ -137,9 +137,13 @@ void account_quote(const struct account *account, struct explanation *to)
             item->turn = told_turn_of(account->facts, draft->aim.turn);
             item->needs_code = draft->needs_code;
             item->is_of_read = draft->read_end > 0;
+            item->input = draft->input;
             memcpy(item->sentence, draft->sentence, sizeof(item->sentence));
             item->second_change = draft->second_change;
             quote_item(account, draft, &item->excerpt);
+            excerpt_of(&item->whole_turn, account->facts, account->sources,
+                       (struct aim){draft->aim.turn, .peer = draft->aim.peer,
+                                    .has_all_values = true});
         }
     }
     LAB_ASSERT(to->item_count == account->item_count);

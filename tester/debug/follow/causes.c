@@ -14,17 +14,40 @@ struct aim aim_at_write(const struct facts *facts, uint32_t write)
                         .is_write = true};
 }
 
-struct aim aim_at_sending(const struct facts *facts, uint32_t number)
+static bool supplies_data(const struct account *account, struct aim aim)
 {
+    OWNED struct excerpt *excerpt = lab_xmalloc(sizeof(*excerpt));
+    aim.style = AIM_DATA;
+    excerpt_of(excerpt, account->facts, account->sources, aim);
+    return excerpt->count > 0 && excerpt->at[0].bearing == SUPPLIES_DATA;
+}
+
+struct aim aim_at_sending(struct account *account, uint32_t number)
+{
+    const struct facts *facts = account->facts;
     const struct journal_call *call = call_at(facts, number);
-    const struct turn *sender = turn_at(facts, call->turn);
-    const struct turn *creator = turn_at(facts, sender->origin);
-    bool is_messenger = sender->kind == TURN_THREAD && sender->spawned > 0 &&
-                        !sender->has_writes && creator->kind != TURN_MAKE &&
-                        creator->breadth > sender->breadth;
-    return (struct aim){is_messenger ? sender->origin : call->turn,
-                        .anchor = is_messenger ? sender->spawned : call->order,
-                        .message = text_at(facts, call->request)};
+    uint32_t asker = asker_of(facts, number);
+    struct aim own = {call->turn, .anchor = call->order,
+                      .message = text_at(facts, call->request)};
+    if (asker == 0) {
+        return own;
+    }
+
+    account_wants(account, call->turn);
+    return supplies_data(account, own)
+               ? own
+               : (struct aim){asker,
+                              .anchor = turn_at(facts, call->turn)->spawned,
+                              .message = own.message};
+}
+
+struct text account_sending(struct account *account, enum part part,
+                            struct aim aim, uint32_t call)
+{
+    bool is_own = aim.turn == call_at(account->facts, call)->turn;
+    struct text text = account_turn(account, part, aim);
+    text_put(&text, "%ssent ", is_own ? "" : "started a thread that ");
+    return text;
 }
 
 /* A thread that repeats a request has built it before its first try. */
@@ -176,14 +199,14 @@ struct text tell_change(struct account *account, enum part part,
 struct text tell_sending(struct account *account, enum part part, uint32_t call)
 {
     const struct facts *facts = account->facts;
-    struct aim aim = aim_at_sending(facts, first_try(facts, call));
+    uint32_t first = first_try(facts, call);
+    struct aim aim = aim_at_sending(account, first);
     aim.style = AIM_DATA;
     if (aim.turn == 0 || account_has(account, aim.turn)) {
         return account_nothing(account);
     }
 
-    struct text text = account_turn(account, part, aim);
-    text_put(&text, "sent ");
+    struct text text = account_sending(account, part, aim, first);
     put_request(&text, facts, call);
     text_put(&text, " to ");
     put_host(&text, facts, call_at(facts, call)->to);
@@ -233,13 +256,6 @@ struct text tell_snapshot(struct account *account, enum part part,
     struct text text = account_turn(account, part, aim);
     text_put(&text, "made a snapshot for index %" PRIu64, turn->snapshot.index);
     return text;
-}
-
-static bool supplies_data(const struct account *account, struct aim aim)
-{
-    OWNED struct excerpt *excerpt = lab_xmalloc(sizeof(*excerpt));
-    excerpt_of(excerpt, account->facts, account->sources, aim);
-    return excerpt->count > 0 && excerpt->at[0].bearing == SUPPLIES_DATA;
 }
 
 void tell_changed_request(struct account *account, const struct clerk_op *op,
@@ -409,6 +425,7 @@ uint32_t tell_inputs(struct account *account, enum part part, uint32_t turn,
         if (effect.after == 0) {
             break;
         }
+        uint32_t input = effect.after;
         field = i == 0 ? cell_of(facts, effect.after)->field : field;
         const struct journal_write *write = write_at(facts, effect.after);
         struct effect first =
@@ -419,8 +436,13 @@ uint32_t tell_inputs(struct account *account, enum part part, uint32_t turn,
             write_at(facts, first.after)->digest == write->digest) {
             effect = first;
         }
+        size_t next = account->item_count;
         tell_effect(account, i == 0 || part == WENT_WRONG ? part : BACKGROUND,
                     effect, most == 1 && !facts->is_of_raft);
+        if (next < account->item_count) {
+            account->items[next].input = input;
+        }
+
         /* A group may wait for a shard that another has given up. */
         if (i == 0 && facts->has_groups &&
             facts->survey->question == ASKS_STALL &&

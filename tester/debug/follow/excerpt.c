@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/assert.h"
+#include "tester/debug/follow/nearness.h"
 #include "tester/debug/follow/runs.h"
 #include "tester/util/text.h"
 
@@ -19,8 +20,6 @@ struct activation {
 
 /* What is known of one statement. Its callees' loads and stores count too. */
 struct tally {
-    uint32_t frame; /* in which it ran last */
-    uint32_t store; /* the write of a number that it has made itself */
     bool is_anchor, calls, calls_anchor, is_joined, is_blurred;
     bool reads_state, changes_state, uses_field, reads_capacity;
     bool is_of_peer; /* its values are those for the aim's peer, and stay */
@@ -41,12 +40,21 @@ struct reading {
 struct quote quote_at(const struct source_lines *sources,
                       const struct code_row *row, struct statement statement)
 {
-    struct quote quote = {.statement = statement};
+    struct quote quote = {.statement = statement,
+                          .row = (uint32_t)(row - sources->code->rows)};
     text_put(&TEXT_IN(quote.function), "%s",
              sources->code->functions[row->function]);
     text_put(&TEXT_IN(quote.file), "%s",
              code_file_name(sources->code, row->file));
     return quote;
+}
+
+static void note_run(struct excerpt *excerpt,
+                     const struct source_lines *sources,
+                     const struct code_row *row)
+{
+    size_t number = (size_t)(row - sources->code->rows);
+    excerpt->rows_run[number / 8] |= 1U << number % 8;
 }
 
 struct quote *excerpt_add(struct excerpt *excerpt,
@@ -60,6 +68,7 @@ struct quote *excerpt_add(struct excerpt *excerpt,
 
     struct quote *quote = &excerpt->at[excerpt->count++];
     *quote = quote_at(sources, row, statement);
+    note_run(excerpt, sources, row);
     return quote;
 }
 
@@ -91,7 +100,22 @@ static size_t find_quote(const struct excerpt *excerpt,
     return excerpt->count;
 }
 
-/* The same, but it adds a missing statement if that can be quoted. */
+/* The quote has last run at this position. */
+static void place_quote(const struct reading *in, struct quote *quote,
+                        uint32_t position)
+{
+    const struct run *run = &in->runs.at[position];
+    quote->ran = position;
+    quote->frame = run->frame;
+
+    if (run->caller > 0) {
+        const struct run *caller = &in->runs.at[run->caller - 1];
+        quote->caller = (typeof(quote->caller)){
+            caller->frame, caller->row->line, caller->row->file};
+    }
+}
+
+/* Like find_quote(), but it adds a missing statement if that can be quoted. */
 static size_t quote_of(struct reading *in, size_t run)
 {
     const struct code_row *row = in->runs.at[run].row;
@@ -107,9 +131,9 @@ static size_t quote_of(struct reading *in, size_t run)
             ? NULL
             : excerpt_add(in->excerpt, in->sources, row, statement);
     if (quote) {
-        quote->began = quote->ran = (uint32_t)run;
+        quote->began = (uint32_t)run;
         quote->is_below = in->sources->is_below[row->file];
-        in->tallies[number].frame = in->runs.at[run].frame;
+        place_quote(in, quote, (uint32_t)run);
     }
     return number;
 }
@@ -166,7 +190,7 @@ static void count_run(struct reading *in, size_t number, uint32_t position)
 
     if (frame->latest != number + 1) {
         tally->is_of_peer = has_read_peer(in, quote);
-        tally->store = 0;
+        quote->store = 0;
     }
     if (frame->latest != number + 1 && !tally->is_of_peer) {
         memset(quote->loads, 0, sizeof(quote->loads));
@@ -175,15 +199,15 @@ static void count_run(struct reading *in, size_t number, uint32_t position)
     frame->loops |= quote->statement.kind == STATEMENT_LOOP ||
                     text_begins_with(quote->statement.text, "while");
 
-    quote->began = tally->frame == run->frame ? quote->began : position;
-    quote->ran = position;
-    tally->frame = run->frame;
+    quote->began = quote->frame == run->frame ? quote->began : position;
+    place_quote(in, quote, position);
+    quote->changes_state |= run->write > 0;
     tally->uses_field |= run->writes_field;
     tally->is_blurred |= run->is_blurred;
 
     /* Only after a store is it certain which line has made the change. */
     if (run->is_store && is_number(write_at(in->facts, run->write))) {
-        tally->store = run->write;
+        quote->store = run->write;
     }
     if (run->load > 0 && !tally->is_of_peer) {
         count_load(in, number, run->load);
@@ -273,6 +297,23 @@ static bool fills_member(const char *text, const char *message)
     return false;
 }
 
+/* The changes of a make function are found only when it has returned, so only
+ * its text shows which statements are about the aim's variable. */
+static bool names_field(const struct reading *in, const char *text)
+{
+    const struct journal *trace = in->facts->trace;
+    bool is_make = turn_at(in->facts, in->aim.turn)->kind == TURN_MAKE;
+
+    for (uint32_t i = 1; is_make && i < trace->names.count; i++) {
+        if (in->aim.field > 0 && trace->names.at[i].field == in->aim.field) {
+            const char *name = journal_name(trace, i),
+                       *dot = strrchr(name, '.');
+            return has_word(text, dot ? dot + 1 : name);
+        }
+    }
+    return false;
+}
+
 /* Calls of the labs' interfaces that every solution makes in the same way. */
 static bool is_boilerplate(const struct reading *in, const char *text)
 {
@@ -306,8 +347,8 @@ static bool is_lookup(const struct activation *frame,
 static enum bearing bearing_of(const struct reading *in, size_t number)
 {
     const struct tally *tally = &in->tallies[number];
-    const struct activation *frame = &in->frames[tally->frame];
     const struct quote *quote = &in->excerpt->at[number];
+    const struct activation *frame = &in->frames[quote->frame];
     const char *text = quote->statement.text;
     bool is_data = in->aim.style == AIM_DATA;
     /* The line that hands data on says less than those that have prepared it.
@@ -327,9 +368,13 @@ static enum bearing bearing_of(const struct reading *in, size_t number)
     }
     bool changes_for_step = in->aim.shows_changes && frame->is_on_path &&
                             tally->changes_state && !tally->calls_anchor;
-    if (tally->uses_field || packs || changes_for_step ||
+    if (tally->uses_field || names_field(in, text) || packs ||
+        changes_for_step ||
         (!tally->changes_state && fills_member(text, in->aim.message))) {
         return SUPPLIES_DATA;
+    }
+    if (in->aim.shows_changes && quote->changes_state) {
+        return SETS_INPUT;
     }
     if (is_boilerplate(in, text) || is_lookup(frame, &quote->statement)) {
         return RAN_BESIDE;
@@ -338,7 +383,7 @@ static enum bearing bearing_of(const struct reading *in, size_t number)
     bool is_make = turn_at(in->facts, in->aim.turn)->kind == TURN_MAKE;
     bool moves_data = tally->reads_state || tally->changes_state ||
                       (is_make && tally->calls && frame->is_on_path);
-    bool prepares_step = in->aim.row && frame->is_on_path && tally->store > 0;
+    bool prepares_step = in->aim.row && frame->is_on_path && quote->store > 0;
     if (is_data ? moves_data
                 : (decides && tally->reads_state) || prepares_step) {
         return USES_STATE;
@@ -350,40 +395,6 @@ static enum bearing bearing_of(const struct reading *in, size_t number)
         return LEADS_TO_EVENT;
     }
     return RAN_BESIDE;
-}
-
-/* As in "int next = ...;" and "copy.count = ...;". The result of a call to a
- * server is in the item's sentence already. */
-static bool sets_local(const char *text, char name[32])
-{
-    char equals;
-    return (sscanf(text, "%*[a-z0-9_] %31[A-Za-z0-9_] %c", name, &equals) ==
-                2 ||
-            sscanf(text, "%31[A-Za-z0-9_].%*[A-Za-z0-9_.] %c", name, &equals) ==
-                2) &&
-           equals == '=' && !strstr(text, "= call_");
-}
-
-/* A local variable cannot be read, so its definition follows its user. */
-static void follow_locals(struct excerpt *excerpt)
-{
-    for (size_t i = excerpt->count; i-- > 0;) {
-        struct quote *own = &excerpt->at[i];
-        char name[32];
-        if (!sets_local(own->statement.text, name)) {
-            continue;
-        }
-
-        for (size_t k = i + 1; k < excerpt->count; k++) {
-            const struct quote *user = &excerpt->at[k];
-            if (user->bearing < own->bearing &&
-                strcmp(user->function, own->function) == 0 &&
-                has_word(user->statement.text, name)) {
-                own->bearing = user->bearing > SUPPLIES_DATA ? user->bearing
-                                                             : SUPPLIES_DATA;
-            }
-        }
-    }
 }
 
 /* ---- Values --------------------------------------------------------------*/
@@ -409,13 +420,13 @@ static void write_values(const struct reading *in, size_t number)
     if (tally->is_blurred) {
         return;
     }
-    if (tally->store > 0) {
-        put_value(&to, in->facts, tally->store, "becomes");
+    if (quote->store > 0) {
+        put_value(&to, in->facts, quote->store, "becomes");
         return;
     }
 
-    bool matters =
-        statement_decides(&quote->statement) || quote->bearing <= SUPPLIES_DATA;
+    bool matters = statement_decides(&quote->statement) ||
+                   quote->bearing <= SETS_INPUT || in->aim.has_all_values;
     for (size_t i = 0; matters && i < QUOTE_LOADS && quote->loads[i] > 0; i++) {
         text_put(&to, "%s", i > 0 ? ", " : "");
         put_value(&to, in->facts, quote->loads[i], "is");
@@ -524,13 +535,23 @@ void excerpt_of(struct excerpt *excerpt, const struct facts *facts,
     in.frames = lab_xcalloc(in.runs.frame_count + 1, sizeof(*in.frames));
     excerpt->count = excerpt->values.count = 0;
 
+    memset(excerpt->rows_run, 0, sizeof(excerpt->rows_run));
+    for (uint32_t i = 0; i < in.runs.count; i++) {
+        if (!in.runs.at[i].is_stale) {
+            note_run(excerpt, sources, in.runs.at[i].row);
+        }
+    }
+
     read_turn(&in);
     join_jumps(&in);
     for (size_t i = 0; i < excerpt->count; i++) {
         excerpt->at[i].bearing = bearing_of(&in, i);
+    }
+
+    nearness_assign(excerpt, aim.style == AIM_DATA || aim.shows_changes);
+    for (size_t i = 0; i < excerpt->count; i++) {
         write_values(&in, i);
     }
-    follow_locals(excerpt);
     excerpt_sort(excerpt);
 
     free(in.frames);

@@ -25,6 +25,7 @@ struct aim {
     bool is_execution;  /* of an entry, in which only replicated state counts */
     bool is_damage;     /* the trace proves that the anchor did the damage */
     bool shows_changes; /* the anchor passes on what the turn has changed */
+    bool has_all_values; /* and not only those that are worth a screen's room */
 };
 
 /* The excerpt is empty unless the trace has the turn's moves. It has a mark

@@ -241,5 +241,6 @@ bool explain_commit(struct account *account, struct early_commit commit)
     text = account_turn(account, CAME_BEFORE, aim);
     text_put(&text, "changed ");
     put_change(&text, account, decision.commit);
+    tell_inputs(account, BACKGROUND, aim.turn, INPUTS_TOLD);
     return true;
 }

@@ -244,8 +244,9 @@ static void tell_candidacy(struct account *account)
         call++;
     }
 
-    uint32_t turn =
-        call < facts->trace->calls.count ? aim_at_sending(facts, call).turn : 0;
+    uint32_t turn = call < facts->trace->calls.count
+                        ? aim_at_sending(account, call).turn
+                        : 0;
     for (uint32_t i = 0; i < facts->effects.count && turn > 0; i++) {
         uint32_t write = facts->effects.at[i].after;
         if (write_at(facts, write)->turn == turn &&

@@ -199,7 +199,7 @@ void explain_moment(struct account *account)
         return;
     }
     if (sent > 0 && own->kind == TURN_THREAD) {
-        turn = aim_at_sending(facts, sent).turn;
+        turn = aim_at_sending(account, sent).turn;
     }
     if (sent > 0 && own->kind == TURN_THREAD && inquiry->kind == INTO_MISTAKE) {
         tell_sending(account, WENT_WRONG, sent);
@@ -212,7 +212,7 @@ void explain_moment(struct account *account)
         tell_sending(account, CAME_BEFORE, own->call);
     }
     if (own->kind != TURN_MAKE && !tell_restart_before(account, turn)) {
-        tell_inputs(account, BACKGROUND, turn, 1);
+        tell_inputs(account, BACKGROUND, turn, INPUTS_TOLD);
     }
     tell_difference(account, turn);
     if (inquiry->kind == INTO_STALL) {

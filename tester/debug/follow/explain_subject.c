@@ -91,7 +91,7 @@ static uint32_t tell_round(struct account *account, enum part part,
     }
     const struct journal_call *call = call_at(facts, first);
     struct text text = account_item(account, part, call->order, call->at,
-                                    aim_at_sending(facts, first));
+                                    aim_at_sending(account, first));
     account_needs_code(account, false);
     text_put(&text, "server %d sent ", call->from);
     put_request(&text, facts, first);
@@ -276,7 +276,7 @@ static void tell_number(struct account *account)
     }
     tell_rounds_before(account, WENT_WRONG, last, ROUNDS_BEFORE, &told);
     if (own->from < 0 && told.count > 0) {
-        tell_last_turn(account, aim_at_sending(facts, told.rounds[0]).turn);
+        tell_last_turn(account, aim_at_sending(account, told.rounds[0]).turn);
     }
     if (rival > 0) {
         /* What the later proposer was told is a result of what came before. */

@@ -1,6 +1,7 @@
 /* explanation.h - what a failing run did, in sentences and quoted statements.
- * Layer: tester/debug/follow. Plain data without pointers. All its texts are
- * printable ASCII, and its times are virtual microseconds. */
+ * Layer: tester/debug/follow. Except for its listed code, it is plain data
+ * without pointers, whose texts are printable ASCII. Its times are virtual
+ * microseconds. */
 #ifndef TESTER_DEBUG_FOLLOW_EXPLANATION_H
 #define TESTER_DEBUG_FOLLOW_EXPLANATION_H
 
@@ -23,12 +24,17 @@ enum {
  * in this order, which says nothing about where the bug is. */
 enum bearing {
     MAKES_EVENT,
-    SUPPLIES_DATA,  /* it fills in the message, or uses the variable */
-    USES_STATE,     /* it tests or copies the server's variables */
-    DECIDES,        /* any other decision */
-    LEADS_TO_EVENT, /* a call on the way, or a change of a variable */
-    RAN_BESIDE,     /* it is quoted only with another line of its function */
-    IS_INCIDENTAL,  /* it only manages memory or a lock */
+    SUPPLIES_DATA,    /* it fills in the message, or uses the variable */
+    GUARDS_EVENT,     /* a condition or a loop's head before it, in its call */
+    PASSES_ARGUMENTS, /* to that call */
+    ANSWERS_TEST,     /* it decides what a helper returns to one of these */
+    SETS_INPUT,       /* it writes a value that one of these uses */
+    GUARDS_CALL,      /* a condition or a loop's head in a caller */
+    USES_STATE,       /* it tests or copies the server's variables */
+    DECIDES,          /* any other decision */
+    LEADS_TO_EVENT,   /* a call on the way, or a change of a variable */
+    RAN_BESIDE,       /* it is quoted only with another line of its function */
+    IS_INCIDENTAL,    /* it only manages memory or a lock */
 };
 
 struct quote {
@@ -40,7 +46,15 @@ struct quote {
     enum bearing bearing;
     /* Its first and last place in the turn, in its function's last call. */
     uint32_t began, ran;
+    uint32_t frame; /* the number of that call in the turn */
+    struct {
+        uint32_t frame, line; /* line 0: the turn began in this call */
+        uint16_t file;
+    } caller;
+    uint32_t row;                /* of the code map */
     uint32_t loads[QUOTE_LOADS]; /* the trace's writes that it has read */
+    uint32_t store;              /* the write of a number that it has made */
+    bool changes_state;          /* itself, and not through a callee */
     /* It has made the first or the second change that the sentence names. */
     bool makes_change[CHANGES_NAMED];
     bool is_marked; /* the trace proves that this statement did the damage */
@@ -54,8 +68,19 @@ struct quote quote_at(const struct source_lines *sources,
 struct excerpt {
     size_t count;
     struct quote at[QUOTES_MAX];
-    struct crash_values values; /* only the excerpt of a crash has any */
+    struct crash_values values;      /* only the excerpt of a crash has any */
+    uint8_t rows_run[CODE_ROWS / 8]; /* bits, also for lines without a quote */
 };
+
+static inline bool excerpt_has_run(const struct excerpt *excerpt, uint32_t row)
+{
+    return excerpt->rows_run[row / 8] >> row % 8 & 1;
+}
+
+/* Append the values of a crash for a statement, or else the arguments that go
+ * with it, as long as each fits whole. */
+void crash_values_put(struct text *to, const struct crash_values *values,
+                      const struct statement *statement, bool are_arguments);
 
 /* A screen gives its rows to items in this order. */
 enum part {
@@ -78,9 +103,12 @@ struct item {
     struct told_turn turn; /* that it quotes; zeros: none */
     bool needs_code;       /* without a quote, its sentence says too little */
     bool is_of_read; /* its sentence is short, and its code says everything */
+    uint32_t
+        input; /* the write that it is about, if another item has read it */
     char sentence[SENTENCE_BYTES];
     struct clause second_change; /* goes if its statement gets no row */
     struct excerpt excerpt;
+    struct excerpt whole_turn; /* with all values, also after the event */
 };
 
 struct run_counts {
@@ -107,6 +135,7 @@ struct explanation {
     size_t item_count;
     struct item items[ITEMS_MAX]; /* by part */
     struct conditions conditions;
+    struct listed_code code; /* of the items */
 };
 
 #endif

@@ -291,6 +291,15 @@ uint32_t partner_of(const struct facts *facts, uint32_t turn)
     return turn_at(facts, partner)->life > 0 ? partner : 0;
 }
 
+uint32_t asker_of(const struct facts *facts, uint32_t call)
+{
+    const struct turn *sender = turn_at(facts, call_at(facts, call)->turn);
+    bool is_messenger = sender->kind == TURN_THREAD && sender->spawned > 0 &&
+                        !sender->has_writes &&
+                        turn_at(facts, sender->origin)->kind != TURN_MAKE;
+    return is_messenger ? sender->origin : 0;
+}
+
 uint32_t resumer_of(const struct facts *facts, uint32_t number)
 {
     const struct journal_call *call = call_at(facts, number);

@@ -175,6 +175,10 @@ uint32_t cause_of(const struct facts *facts, uint32_t turn);
 /* The turn at the other end of that call, if it ran on a server. */
 uint32_t partner_of(const struct facts *facts, uint32_t turn);
 
+/* The turn that has started a thread which has changed nothing, but has sent
+ * this call at once. */
+uint32_t asker_of(const struct facts *facts, uint32_t call);
+
 /* The turn of the caller that went on when the call had ended. */
 uint32_t resumer_of(const struct facts *facts, uint32_t call);
 

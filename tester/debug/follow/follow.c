@@ -7,6 +7,7 @@
 #include "base/assert.h"
 #include "base/owned.h"
 #include "tester/debug/follow/account.h"
+#include "tester/debug/follow/functions.h"
 #include "tester/debug/follow/layers.h"
 #include "tester/debug/follow/messages.h"
 #include "tester/debug/follow/places.h"
@@ -262,6 +263,7 @@ void follow_run(struct followed_run run, const struct inquiry *inquiry,
     layers_find(&sources, run.job.test);
     if (sources.code) {
         explain_with_sources(&run, inquiry, &sources, to);
+        functions_list(to, &sources);
     }
 
     source_lines_close(&sources);

@@ -19,7 +19,8 @@ struct followed_run {
 };
 
 /* Fill in a zeroed explanation, which may stay without items. After an
- * interruption it has what the traces so far have shown. */
+ * interruption it has what the traces so far have shown. The caller releases
+ * its code. */
 void follow_run(struct followed_run run, const struct inquiry *inquiry,
                 struct explanation *to);
 

@@ -62,7 +62,7 @@ void tell_forwards(struct account *account, uint32_t turn, int reader,
     const struct facts *facts = account->facts;
     for (uint32_t i = facts->trace->calls.count; i-- > 1;) {
         const struct journal_call *call = call_at(facts, i);
-        if (turn == 0 || aim_at_sending(facts, i).turn != turn ||
+        if (turn == 0 || (call->turn != turn && asker_of(facts, i) != turn) ||
             (reader >= 0 && call->to != reader) || !(call->flags & flag) ||
             is_one_way(call)) {
             continue;
@@ -74,8 +74,7 @@ void tell_forwards(struct account *account, uint32_t turn, int reader,
             return;
         }
         struct text text =
-            account_turn(account, WENT_WRONG, aim_at_sending(facts, i));
-        text_put(&text, "sent ");
+            account_sending(account, WENT_WRONG, aim_at_sending(account, i), i);
         put_request(&text, facts, i);
         text_put(&text, " to server %d, but got no reply", call->to);
         return;

@@ -37,6 +37,12 @@ static const char *line_at(const struct source_lines *all, uint16_t file,
                : "";
 }
 
+char *source_line(const struct source_lines *all, uint16_t file, uint32_t line)
+{
+    const char *at = line_at(all, file, line);
+    return text_of("%.*s", (int)strcspn(at, "\r\n"), at);
+}
+
 static size_t indent_of(const struct source_lines *all, uint16_t file,
                         uint32_t line)
 {

@@ -46,6 +46,9 @@ void source_lines_open(struct source_lines *all,
                        const struct variables *variables);
 void source_lines_close(struct source_lines *all);
 
+/* A line as it stands in its file, or "". The caller frees it. */
+char *source_line(const struct source_lines *all, uint16_t file, uint32_t line);
+
 /* Does the text have this identifier? */
 bool has_word(const char *text, const char *word);
 

@@ -138,6 +138,8 @@ static void write_explanation(const struct page_explanation *explanation,
 
     fputs(",\n\"passages\":", to);
     passages_write(explanation->passages, to);
+    fputs(",\n\"code\":", to);
+    listed_code_write(explanation->code, to);
     fprintf(to, ",\"isNumbered\":%d", explanation->is_numbered);
     if (turn->end > 0) {
         fprintf(to, ",\"turn\":{\"begin\":%" PRIu64 ",\"end\":%" PRIu64 "}",

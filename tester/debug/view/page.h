@@ -19,6 +19,7 @@ struct variables; /* tester/debug/variables/views.h */
 /* What `why` has printed about a run. All is borrowed. */
 struct page_explanation {
     struct passages *passages; /* NULL: the run was not explained */
+    const struct listed_code *code;
     const char *sentence;      /* about its first wrong moment; NULL: none */
     uint64_t at;               /* that moment, in virtual nanoseconds */
     struct told_turn turn;     /* in which it lies; zeros: none */

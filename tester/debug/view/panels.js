@@ -48,6 +48,44 @@ function passageElements([kind, text]) {
     return kind === 'listing' ? html('pre', {}, passageLines(text).map(line => html('span', {class: line[0] === '>' ? 'wrong' : ''}, `${line}\n`))) : [];
 }
 
+// ---- The whole functions of its steps ----
+
+function lineElement([hasRun, isOnScreen, text, values], number) {
+    return html('div', {class: `${hasRun ? 'ran' : ''} ${isOnScreen ? 'quoted' : ''}`}, html('i', {}, `${isOnScreen ? '▸' : ''}${number}`),
+                html('span', {}, utf8(text), values && html('em', {}, `// ${values}`)));
+}
+
+function functionElements(code, functions) {
+    return functions.flatMap(({step, name, file, first, lines}, i) => [
+        step !== functions[i - 1]?.step && html('p', {class: 'told'}, code.steps[step]),
+        html('h3', {}, `${name}(), ${file}`),
+        html('div', {class: 'function'}, lines.map((line, k) => lineElement(line, first + k)))]);
+}
+
+// Helpers that have decided nothing come last on the page, so that they hide nothing.
+const isMain = ({isNear, lines}) => isNear || lines.some(([, isOnScreen]) => isOnScreen);
+
+function mainCode(code) {
+    return !code?.functions.length ? [] : [
+        paragraph('faint', 'This page contains your code. Shaded lines ran at that moment, and ▸ marks those that why shows in a terminal.'),
+        ...functionElements(code, code.functions.filter(isMain)), html('h2', {}, 'The whole explanation')];
+}
+
+function otherCode(code) {
+    const others = code?.functions.filter(one => !isMain(one)) ?? [];
+    return [others.length > 0 && html('h2', {}, 'The other functions that ran'), ...functionElements(code, others),
+            paragraph('faint', code?.isCut && 'Further functions were left out to keep this file small.')];
+}
+
+// A long function may have its first marked line below the pane's end.
+function revealMarkedLine() {
+    const pane = byId('output'), marked = pane.querySelector('.function .quoted');
+    const below = marked && marked.getBoundingClientRect().top - pane.getBoundingClientRect().top;
+    if (below > pane.clientHeight * .8) pane.scrollTop += below - pane.clientHeight * .4;
+}
+
+// ---- The report ----
+
 function commandParagraph(run) {
     if (run.again) return html('p', {}, html('code', {}, run.again), run.program && !run.scenario && run.file && run.line > 0 && ` at ${run.file}:${run.line}`);
     return !run.driver && !run.program && paragraph('faint', 'To get the commands that repeat this run, give view your code with --impl.');
@@ -59,7 +97,7 @@ function showReport(run, ruleSays) {
     put('clues', clues.length > 0 && html('h2', {}, 'Go to'), clues.slice(0, 4).map(event =>
         html('p', {class: 'wrong', 'data-event': event.id}, `${timeText(run, event.at)} `,
              event.kind === 'mark' ? 'where to look first' : sentence(run, event))));
-    put('explanation', run.passages?.flatMap(passageElements));
+    put('explanation', mainCode(run.code), run.passages?.flatMap(passageElements));
     put('report', paragraph('', !run.passages && mistakeText(run)), paragraph('', run.failed && run.what && renamed(run, run.what)),
         paragraph('', run.failed && ruleSays && 'The rule: ' + ruleSays),
         isPicture && run.seed && commandParagraph(run),
@@ -71,7 +109,9 @@ function showReport(run, ruleSays) {
         report('Details of the failure', run.notes, true),
         report('Warnings, which may be the cause', run.failed && run.advice, true),
         report('What the threads were doing at the end', run.threads,
-               !run.places && ['deadlock', 'livelock', 'timeout'].includes(run.verdict)));
+               !run.places && ['deadlock', 'livelock', 'timeout'].includes(run.verdict)),
+        otherCode(run.code));
+    requestAnimationFrame(revealMarkedLine);
 }
 
 // ---- Servers ----

@@ -6,6 +6,7 @@
 
 #include "base/assert.h"
 #include "tester/debug/view/quote.h"
+#include "tester/util/append.h"
 #include "tester/util/text.h"
 
 void passages_open(struct passages *all)
@@ -19,6 +20,7 @@ void passages_close(struct passages *all)
     fclose(all->stream);
     free(all->text);
     free(all->at);
+    free(all->quoted);
 }
 
 const char *passages_text(struct passages *all)
@@ -45,8 +47,17 @@ static struct bytes text_of_passage(struct passages *all, size_t number)
     return bytes_of(text + begin, end - begin);
 }
 
+void passages_note_quote(struct passages *all, struct quoted_lines quoted)
+{
+    *APPEND_TO(all->quoted, all->quoted_count) = quoted;
+}
+
 void passages_add(struct passages *all, struct passages *other)
 {
+    for (size_t i = 0; i < other->quoted_count; i++) {
+        passages_note_quote(all, other->quoted[i]);
+    }
+
     for (size_t i = 0; i < other->count; i++) {
         struct bytes text = text_of_passage(other, i);
         fprintf(passage_begin(all, other->at[i].kind), "%.*s", (int)text.size,

@@ -14,6 +14,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "tester/debug/view/listed_code.h"
+
 enum passage_kind {
     PASSAGE_FAILURE, /* what broke */
     PASSAGE_PROSE,   /* other lines that may be wrapped */
@@ -30,6 +32,9 @@ struct passages {
         enum passage_kind kind;
         size_t begin; /* in the text; it ends where the next one begins */
     } *at;
+
+    size_t quoted_count;
+    struct quoted_lines *quoted; /* what its listings quote */
 };
 
 /* What one thread did between two waits. Times are virtual microseconds. */
@@ -46,6 +51,8 @@ void passages_close(struct passages *all);
 
 /* Returns the stream for whole lines of this kind, until the next call. */
 FILE *passage_begin(struct passages *all, enum passage_kind kind);
+
+void passages_note_quote(struct passages *all, struct quoted_lines quoted);
 
 /* Append a copy of the other passages. */
 void passages_add(struct passages *all, struct passages *other);

@@ -18,7 +18,11 @@
 #include "tester/debug/view/passages.h"
 
 enum { SCREEN_ROWS = 23 }; /* the prompt takes the last row of a terminal */
-enum { USUAL_WIDTH = 80 }; /* the picture shows the screen of this width */
+enum { USUAL_WIDTH = 80 }; /* the picture marks the screen of this width */
+
+/* A page has all that --verbose prints, but its report holds the broken rule
+ * and the further lines of the failure already. */
+enum medium { ON_SCREEN, ON_PAGER, ON_PAGE };
 
 /* Its pointers are borrowed until the evidence is released. */
 struct why_request {
@@ -35,6 +39,8 @@ struct why_request {
  * found in time is empty. */
 struct evidence {
     struct why_request request;
+    enum medium
+        medium; /* as the options say, except while the page is written */
 
     /* These are about the shorter run if there are steps, and else the whole.
      */

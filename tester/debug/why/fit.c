@@ -19,7 +19,7 @@ enum {
         5, /* with more items, each would get only one line of code */
 };
 
-enum { PAIR = 2, FEW = 3 }; /* quotes of an item */
+enum { FEW = 3 }; /* quotes of an item */
 enum { BEST_CONDITION = 1, ALL_CONDITIONS = (1 << CONDITIONS_MAX) - 1 };
 
 enum form { LEFT_OUT, BRIEF, WHOLE }; /* of a remark */
@@ -196,6 +196,21 @@ static void print_page(const struct page *page, struct passages *passages)
     print_conditions(page, passages);
 }
 
+static void note_quotes(const struct page *page, struct passages *to)
+{
+    for (size_t i = 0; i < page->explanation->item_count; i++) {
+        const struct excerpt *excerpt = &page->explanation->items[i].excerpt;
+        for (size_t k = 0; page->items[i].is_shown && k < excerpt->count; k++) {
+            const struct statement *own = &excerpt->at[k].statement;
+            if (page->items[i].chosen[k]) {
+                passages_note_quote(
+                    to,
+                    (struct quoted_lines){i, own->file, own->first, own->last});
+            }
+        }
+    }
+}
+
 static size_t rows_of(const struct page *page)
 {
     struct passages trial;
@@ -320,6 +335,14 @@ static void add_quotes(struct page *page, enum bearing last, size_t most)
     }
 }
 
+/* The same, but no item gets a statement while another has a nearer one. */
+static void add_near_quotes(struct page *page, enum bearing last, size_t most)
+{
+    for (enum bearing bearing = GUARDS_EVENT; bearing <= last; bearing++) {
+        add_quotes(page, bearing, most);
+    }
+}
+
 /* A crash has no turns, and each of its places takes few rows. */
 static bool has_room_for_turn(const struct page *page)
 {
@@ -395,15 +418,39 @@ static void add_items(struct page *page, enum part part)
     }
 }
 
-/* How common a condition's way is in failing runs, in percent of how common it
- * is in passing ones. */
-enum { CLEAR = 180, STRIKING = 500 };
-
-static bool has_factor(const struct conditions *all, size_t number,
-                       uint32_t percent)
+/* Has an event or one of its conditions on the page read this write? */
+static bool shows_value(const struct page *page, uint32_t write)
 {
+    bool shows = false;
+    for (size_t i = 0; i < page->explanation->item_count; i++) {
+        const struct excerpt *excerpt = &page->explanation->items[i].excerpt;
+        for (size_t k = 0; k < excerpt->count; k++) {
+            const struct quote *quote = &excerpt->at[k];
+            shows |= page->items[i].chosen[k] &&
+                     quote->bearing <= GUARDS_EVENT &&
+                     (quote->loads[0] == write || quote->loads[1] == write);
+        }
+    }
+    return shows;
+}
+
+static void add_input(struct page *page)
+{
+    for (size_t i = 0; i < page->explanation->item_count; i++) {
+        uint32_t input = page->explanation->items[i].input;
+        if (input > 0 && !page->items[i].is_shown && shows_value(page, input)) {
+            add_item(page, i);
+            return;
+        }
+    }
+}
+
+/* Is a condition's way clearly more common in failing runs? */
+static bool is_clear(const struct conditions *all, size_t number)
+{
+    enum { PERCENT = 180 };
     struct run_counts took = all->at[number].took;
-    return percent * took.passing * all->runs.failing <=
+    return PERCENT * took.passing * all->runs.failing <=
            100 * took.failing * all->runs.passing;
 }
 
@@ -418,21 +465,14 @@ static bool quotes_function(const struct page *page, const struct quote *quote)
     return false;
 }
 
-/* The conditions that may displace quotes, as bits: those that are clear, and
- * in a function that the first wrong moments would not show anyway. */
-static unsigned urgent_conditions(struct page without)
+/* The conditions that come before earlier moments, as bits: those that are
+ * clear, and in a function that the page does not show yet. */
+static unsigned urgent_conditions(const struct page *page)
 {
-    const struct conditions *all = &without.explanation->conditions;
+    const struct conditions *all = &page->explanation->conditions;
     unsigned urgent = 0;
-    if (all->count == 0) {
-        return 0;
-    }
-
-    add_items(&without, WENT_WRONG);
-    add_quotes(&without, LEADS_TO_EVENT, PAIR);
     for (size_t i = 0; i < all->count; i++) {
-        if (has_factor(all, i, CLEAR) &&
-            !quotes_function(&without, &all->at[i].quote)) {
+        if (is_clear(all, i) && !quotes_function(page, &all->at[i].quote)) {
             urgent |= 1U << i;
         }
     }
@@ -461,6 +501,23 @@ static void add_conditions(struct page *page, unsigned wanted)
     }
 }
 
+/* They yield to whatever has decided the wrong moments, and also to its inputs
+ * unless no passing run has gone their way. */
+static void add_urgent_conditions(struct page *page)
+{
+    if (urgent_conditions(page) == 0) {
+        return;
+    }
+
+    add_near_quotes(page, ANSWERS_TEST, QUOTES_MAX);
+    if (page->explanation->conditions.at[0].took.passing == 0) {
+        add_conditions(page, urgent_conditions(page) & BEST_CONDITION);
+    }
+
+    add_quotes(page, SETS_INPUT, FEW);
+    add_conditions(page, urgent_conditions(page));
+}
+
 /* Show the remarks of one weight in this form, as far as they fit. */
 static void add_remarks(struct page *page, enum weight weight, enum form form)
 {
@@ -473,24 +530,14 @@ static void add_remarks(struct page *page, enum weight weight, enum form form)
     }
 }
 
-/* A remark takes its rows from the hints, and not from the first quotes. */
-static bool has_remark(const struct page *page)
-{
-    bool has = false;
-    for (size_t i = 0; i < page->remarks->count; i++) {
-        has |= page->forms[i] != LEFT_OUT;
-    }
-    return has;
-}
-
 /* Join the steps if that makes room for a better statement of the first item.
  */
-static void add_first_quotes(struct page *page, size_t most)
+static void add_first_quotes(struct page *page)
 {
     struct page joined = *page;
     joined.joins_steps = true;
-    add_quotes(&joined, LEADS_TO_EVENT, most);
-    add_quotes(page, LEADS_TO_EVENT, most);
+    add_near_quotes(&joined, ANSWERS_TEST, FEW);
+    add_near_quotes(page, ANSWERS_TEST, FEW);
 
     for (size_t i = 0; i < QUOTES_MAX; i++) {
         if (page->items[0].chosen[i] != joined.items[0].chosen[i]) {
@@ -507,17 +554,17 @@ static void choose(struct page *page)
     add_first_item(page);
     add_remarks(page, CONCERNS_FAILURE, BRIEF);
 
-    unsigned urgent = urgent_conditions(*page);
-    if ((urgent & BEST_CONDITION) &&
-        has_factor(&page->explanation->conditions, 0, STRIKING)) {
-        add_conditions(page, BEST_CONDITION);
-    }
     add_items(page, WENT_WRONG);
-    add_first_quotes(page, has_remark(page) ? FEW : PAIR);
-    add_conditions(page, urgent);
+    add_first_quotes(page);
+    add_urgent_conditions(page);
 
+    add_quotes(page, SETS_INPUT, FEW);
     add_quotes(page, LEADS_TO_EVENT, FEW);
     add_items(page, CAME_BEFORE);
+    add_near_quotes(page, SETS_INPUT, QUOTES_MAX);
+    add_input(page);
+    add_quotes(page, GUARDS_CALL, QUOTES_MAX);
+
     add_remarks(page, NAMES_CAUSE, WHOLE);
     add_remarks(page, LIES_BESIDE, BRIEF);
     add_conditions(page, ALL_CONDITIONS);
@@ -543,4 +590,5 @@ void fit_print(const struct remarks *remarks, const struct retold *steps,
 
     choose(&page);
     print_page(&page, to);
+    note_quotes(&page, to);
 }

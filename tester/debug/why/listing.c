@@ -118,31 +118,6 @@ void listing_print_condition(const struct condition *condition,
 
 /* ---- The values of a crash -----------------------------------------------*/
 
-/* Append those of a statement, or else the arguments that go with it, as long
- * as each fits whole. */
-static void put_values(struct text *to, const struct crash_values *values,
-                       const struct statement *statement, bool are_arguments)
-{
-    static const char *const verbs[IS_KINDS] = {[IS_ARGUMENT] = "is",
-                                                [IS_READ] = "is",
-                                                [IS_LENGTH] = "has length",
-                                                [IS_ROOM] = "has room for"};
-    const char *begin = to->at;
-
-    for (uint32_t i = 0; i < values->count; i++) {
-        const struct crash_value *value = &values->at[i];
-        char words[3 * CRASH_NAME_BYTES];
-        snprintf(words, sizeof(words), "%s%s %s %s", to->at > begin ? ", " : "",
-                 value->name, verbs[value->kind], value->value);
-
-        if (value->file == statement->file && value->line == statement->first &&
-            (value->kind == IS_ARGUMENT) == are_arguments &&
-            strlen(words) < (size_t)(to->end - to->at)) {
-            text_put(to, "%s", words);
-        }
-    }
-}
-
 static void print_heading(const struct excerpt *excerpt,
                           const struct quote *any, size_t width, FILE *to)
 {
@@ -150,8 +125,8 @@ static void print_heading(const struct excerpt *excerpt,
     struct text text = TEXT_IN(arguments);
     for (size_t i = 0; i < excerpt->count; i++) {
         if (quotes_share_function(&excerpt->at[i], any)) {
-            put_values(&text, &excerpt->values, &excerpt->at[i].statement,
-                       true);
+            crash_values_put(&text, &excerpt->values, &excerpt->at[i].statement,
+                             true);
         }
     }
 
@@ -216,8 +191,8 @@ static void print_function(struct listing *listing, struct choice *choice,
          quote = next_in(choice, any, quote->statement.first)) {
         size_t indent = quote->statement.indent - margin;
         char read[sizeof(quote->values)] = "";
-        put_values(&TEXT_IN(read), &choice->excerpt->values, &quote->statement,
-                   false);
+        crash_values_put(&TEXT_IN(read), &choice->excerpt->values,
+                         &quote->statement, false);
         print_quote(listing, quote, read,
                     indent < INDENT_MOST ? indent : INDENT_MOST,
                     last > 0 && quote->statement.first > last + 1, to);

@@ -25,7 +25,7 @@ enum {
 
 static bool is_verbose(const struct evidence *evidence)
 {
-    return evidence->request.options->verbose;
+    return evidence->medium != ON_SCREEN;
 }
 
 static const char *what_broke(const struct verdict *verdict)
@@ -104,13 +104,13 @@ static void print_failure_and_mistakes(const struct evidence *evidence,
     bool is_advice = verdict->kind == VERDICT_RACE ||
                      verdict->kind == VERDICT_HEAP ||
                      verdict->kind == VERDICT_MISUSE;
-    if ((is_verbose(evidence) || is_advice) && what[first] == '\n') {
+    if ((evidence->medium == ON_PAGER || is_advice) && what[first] == '\n') {
         text_print_lines("    ", what + first + 1, lines);
     }
     fclose(lines);
 
     /* The failure has shown the rule already, and each row quotes code. */
-    mistakes.kind = is_verbose(evidence) ? mistakes.kind : NO_MISTAKE;
+    mistakes.kind = evidence->medium == ON_PAGER ? mistakes.kind : NO_MISTAKE;
     print_findings(mistakes, symptom, to);
 }
 

@@ -61,7 +61,8 @@ a_picture_of_a_grade_says_that_it_was_cut() {
 hints_take_no_fact_from_the_page() {
     thorough || return
     plant_wrong_match
-    shows 1 '^a hint' why "${stuck[@]}" --seconds 3600 --verbose
+    shows 1 '^picture: ' why "${stuck[@]}" --seconds 3600
+    holds 'the page has the hints' grep -qF 'a hint from other seeds' why.html
     holds 'the page keeps the write' grep -qF 'match_index from 0 to 4' why.html
 }
 

@@ -65,7 +65,9 @@ a_case_has_the_explanation_and_no_path_of_the_grader() {
     has_no .
     expect 0 '^search$' member case-search.html test
     expect 0 '^ +[.0-9]+ \| ' member case-TestFailAgree2B.html 'passages[][1]'
+    expect 0 '^on_RequestVote$' member case-TestFailAgree2B.html 'code.functions[].name'
     holds 'the second picture of a mistake costs no explanation' test -z "$(member case-TestBackup2B.html passages)"
+    expect 0 '^make why TEST=TestBackup2B ' member case-TestBackup2B.html again
 }
 
 a_shrunk_run_keeps_its_options_and_names_no_seed_of_its_own() {
@@ -133,7 +135,7 @@ the_page_of_a_history_has_clients_and_no_heartbeats() {
     has '<label hidden=""><input id="dull"'
 }
 
-the_picture_of_why_opens_with_its_screen() {
+the_picture_of_why_opens_at_its_code() {
     thorough || return
     in_browser one_explanation.py 6
 }

@@ -56,7 +56,7 @@ course_with() {
 
 plant_patch why/two-stalls $compact
 sed -i 's/^    rf->votes = 1;/&\n    if (rf->config.count == 1) {\n        rf->votes = 0;\n    }/' "$draft/raft.c"
-stuck=(why TestContractOneServer --seed 1 --time-limit 2 --impl "$draft" --course course --seconds 3600)
+stuck=(why TestContractOneServer --seed 1 --time-limit 2 --impl "$draft" --course course --seconds 3600 --verbose)
 course_with visible # its ten tests get three seeds each, and the failing test no other
 shows 1 'in stand_for_election\(\), raft.c: 1 of 1 failing and 0 of 30 passing' "${stuck[@]}"
 has "== 1\\)  // branch to line $(grep -n '^        rf->votes = 0;' "$draft/raft.c" | cut -d : -f 1)\$"

@@ -36,7 +36,7 @@ def drawn_faults(draw, turn):
 def check_picture(page, path, case, has_quote):
     page.open(path.as_uri())
     caption = page.text("#caption .large")
-    wanted = ["#caption .large", *(["#explanation pre"] if has_quote else []),
+    wanted = ["#caption .large", *(["#explanation .quoted"] if has_quote else []),
               *(f'#servers th[data-index="{index}"]' for index in re.findall(r"index ([1-9]\d*)", caption)),
               *(f'#servers th[data-server="{server}"]' for server in re.findall(r"server (\d)", caption))]
     missing = [selector for selector in wanted if not page.script(IN_SIGHT, selector)]

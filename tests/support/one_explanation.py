@@ -1,4 +1,4 @@
-"""For tests/e2e/pages.sh: the picture of `why` opens with all that its screen says.
+"""For tests/e2e/pages.sh: the picture of `why` opens at a marked line, and has all that --verbose says.
 
 Usage: one_explanation.py RAFTLAB SEED COUNT, in an empty folder. It draws COUNT of the students' mutants, and adds
 an uninitialized variable in a run that passes. With SHOTS=FOLDER, it keeps a screenshot of each picture.
@@ -16,7 +16,7 @@ from playground import Browser
 
 LAB, SEED, COUNT = sys.argv[1:]
 # The text that can be read without scrolling or clicking.
-OPENING = """return [...document.querySelectorAll('#head p, #caption p, #explanation :is(p, span)')].filter(element => {
+OPENING = """return [...document.querySelectorAll('#head p, #caption p, #explanation :is(p, span, i)')].filter(element => {
     const box = element.getBoundingClientRect();
     return box.height && [box.top + 3, box.bottom - 3].every(y => element.contains(document.elementFromPoint(box.left + 3, y)));
 }).map(element => element.textContent).join(' ')"""
@@ -27,13 +27,17 @@ def bare(text):
     return re.sub(r"\s+", " ", text).strip().lower()
 
 
-def faults_of(page, screen):
+def faults_of(page, screen, verbose):
     """The title and the last lines belong to the terminal, and a note on the variables to their pane."""
     lines = re.split(r"^picture: ", screen, flags=re.M)[0].splitlines()[1:]
     opening = bare(page.script(OPENING))
-    for line in lines:
-        if bare(line).removeprefix("mistake: ") not in opening and not re.match("(your variables|the history of variables|(the )?lines) ", line):
+    whole = bare(page.script("return [...document.querySelectorAll('#head p, #caption p, #output :is(p, pre)')].map(e => e.textContent).join(' ')"))
+    for line in re.split(r"^picture: ", verbose, flags=re.M)[0].splitlines()[1:]:
+        if bare(line).removeprefix("mistake: ") not in whole and not re.match("(your variables|the history of variables|(the )?lines) ", line):
             yield f"it lacks {line!r}"
+
+    if re.search(r"^[> ] +[.\d]+ \| ", screen.split("a hint from")[0], re.M) and "▸" not in opening:
+        yield "it opens without a marked line"
 
     if "in your code:" in opening and re.search(r"^[> ] +[.\d]+ \| ", screen, re.M):
         yield "it names a line of its own choice"
@@ -64,14 +68,15 @@ def faults_of(page, screen):
 
 def check(page, name, *arguments):
     Path("why.html").unlink(missing_ok=True)
-    screen = subprocess.run([LAB, "why", *arguments, "--seed", "1", "--impl", "raft.c", "--seconds=3600"], capture_output=True,
-                            text=True, env={**os.environ, "COLUMNS": "0"}).stdout
+    screen, verbose = (subprocess.run([LAB, "why", *arguments, "--seed", "1", "--impl", "raft.c", "--seconds=3600", *more],
+                                      capture_output=True, text=True, env={**os.environ, "COLUMNS": "0"}).stdout
+                       for more in ([], ["--verbose", "-o", "verbose.html"]))
     faults = ["there is no picture"]
     if Path("why.html").exists():
         page.open(Path("why.html").resolve().as_uri())
         if os.environ.get("SHOTS"):
             page.driver.save_screenshot(f"{os.environ['SHOTS']}/{name}.png")
-        faults = [*faults_of(page, screen), *page.errors()]
+        faults = [*faults_of(page, screen, verbose), *page.errors()]
 
     results.append(not faults)
     print("not ok" if faults else "ok", name, *faults[:3], flush=True)

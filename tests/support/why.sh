@@ -34,7 +34,7 @@ quoted_rows() {
 }
 
 # A quote joins the lines of a statement, and leaves out comments and the braces of blocks.
-bare_code() { sed -E 's,/\*[^*]*\*/,,g; s,//.*,,' | tr -d ' \n{}'; }
+bare_code() { sed -E 's,/\*[^*]*\*/,,g; s,//.*,,' | tr -d ' \r\n{}'; }
 
 # The whole first row of each quote is what the source has from that line on.
 quotes_are_true() {

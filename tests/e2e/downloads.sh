@@ -68,7 +68,7 @@ say days.csv 'Email,Days\nZA@example.edu,1\n'
 grades 0 '^submission_5,graded,9,' gradescope --extensions days.csv
 
 say fix.csv 'name,points,score,reason\nBo Birch,,0,did not take part\nsubmission_5,1,,neat\n'
-grades 0 '^submission_5,graded,9,.*neat,Zoë Ash,007,[^|]*\|submission_5,graded,0,.*part,Bo Birch,' \
+grades 0 '^submission_5,graded,9,.*neat; lateness costs 2 of its points",Zoë Ash,007,[^|]*\|submission_5,graded,0,.*part,Bo Birch,' \
     gradescope --corrections fix.csv
 
 put github/lab-2-submissions/lab-2-ada-a/raft/raft.c

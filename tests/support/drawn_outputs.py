@@ -73,7 +73,7 @@ READ = {"--impl", "--lines-impl", "--race-impl", "--course", "--rubric", "--rubr
         "--extensions", "--corrections", "--seal", "--other", "--again", "--class", "--gradebook", "--batch",
         "--base", "--known", "--patch", "--submitted", "--spare"}
 NO_FILES = re.compile(r"[NKS]|A,B,\.\.\.|DEADLINE|FORMAT|HEX|HOW|KINDS|LAB|LIST|MIB|NAMES?|ORDER|PARTS|POLICY|STD|STEPS|TEXT|TIME"
-                      r"|TOPICS|VALUE|WHICH|ZONE|.*@WHEN")
+                      r"|TOPICS|VALUE|WHICH|ZONE|.*@(WHEN|TIME)")
 # The stages on grading and the stage cluster test these folders.
 OTHER_FOLDERS = {("grade", "-o"), ("batch", "-o"), ("cluster", "--dir")}
 EXPLAINS = [["test", *FAILING], ["run", *FAILING]]

@@ -23,7 +23,7 @@ DEMANDS = {False: {"agree", "catch_up", "settle", "demand"},
 NO_FAULTS = {
     False: {"elect", "stand", "lead", "submit", "release", "snapshot", "append", "get", "change", "wait", "time_out",
             "deliver", "lose", "copy", "offer", "expect", "transfer", "read_index", "begin_put", "begin_get",
-            "begin_append", "put", "increment", "load", "join", "leave", "move", "write", "read"},
+            "begin_append", "put", "increment", "load", "join", "leave", "move", "write", "read", "add", "remove"},
     True: {"test", "episode", "work", "start_order", "erase_disk", "wait", "configuration", "keep_writing", "keep_reading"},
 }
 OF_GROUPS = {"crash", "restart", "isolate", "heal"}

@@ -13,7 +13,7 @@ import sys
 # Any other value counts as a file, so a new kind of value cannot escape the check.
 NO_FILES = {"N", "K", "S", "TEXT", "A,B,...", "DEADLINE", "FORMAT", "HEX", "HOW", "KINDS", "LAB", "LIST", "MIB", "NAME",
             "NAMES", "ORDER", "PARTS", "POLICY", "STD", "STEPS", "TIME", "TOPICS", "VALUE", "WHICH", "ZONE",
-            "LINKS@WHEN", "RATE@WHEN", "TIME@WHEN", "TIMES@WHEN", "WHAT@WHEN", "WHO:TIME@WHEN", "WHO@WHEN"}
+            "LINKS@WHEN", "RATE@WHEN", "TIME@WHEN", "TIMES@WHEN", "WHAT@WHEN", "WHO:TIME@WHEN", "WHO@TIME", "WHO@WHEN"}
 # The stages deadlines, decisions and hunt check that both files take effect.
 BOTH_APPLY = {"--submitted", "--extensions", "--corrections", "--known"}
 OUTSIDE_MAKE = {name: value for name, value in os.environ.items() if name != "MAKELEVEL"}

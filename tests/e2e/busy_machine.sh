@@ -32,11 +32,11 @@ exists_or_ended() { [ -e "$1" ] || ! kill -0 "$2" 2>/dev/null; }
 a_stopped_why_prints_the_same_screen() {
     thorough || return
     plant_wrong_match
-    "$lab" why "${stuck[@]}" >stopped &
+    "$lab" why "${stuck[@]}" --verbose >stopped &
     eventually exists_or_ended why.html $!
     kill -STOP $! && sleep 31 && kill -CONT $!
     wait $!
-    shows 1 '^a hint' why "${stuck[@]}" --seconds 3600
+    shows 1 '^a hint' why "${stuck[@]}" --seconds 3600 --verbose
     cp "$out" unstopped
     holds 'the screens are equal' cmp stopped unstopped
 }
